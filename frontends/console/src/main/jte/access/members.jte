@@ -11,7 +11,7 @@
       </thead>
       <tbody>
         @for(var grantee : view.grantees())
-          !{var inherited = grantee.removableOn(folder).isEmpty();}
+          !{var inherited = grantee.revocableRightsOn(folder).isEmpty();}
           <tr>
             <td class="table__text"><a href="/people/${grantee.id()}">${grantee.label()}</a><br><span class="muted">${grantee.describe(folder)}${inherited ? ", inherited from a parent folder" : ""}</span></td>
             <td class="num">

@@ -34,7 +34,7 @@
     @endif
     <div class="status__detail">
       <p>@template.analyses.badge(outcome) <b class="result__path">${view.fullName(formats)}</b></p>
-      <p>${view.period(formats)}. ${FindingFormatter.scope(assessment)} ${FindingFormatter.proposal(report).map(MessageSentences::sentence).orElse("Template: " + report.template() + ".")}@if(seen.isPresent()) Seen by ${seen.get().user()} on ${formats.fullTime(seen.get().timeMillis())}.@endif</p>
+      <p>${view.period(formats)}. ${FindingFormatter.describeWhatWasChecked(assessment)} ${FindingFormatter.templateSuggestion(report).map(MessageSentences::sentence).orElse("Template: " + report.template() + ".")}@if(seen.isPresent()) Seen by ${seen.get().user()} on ${formats.fullTime(seen.get().timeMillis())}.@endif</p>
       <p class="fine-print">@template.analyses.notice()</p>
     </div>
   </div>

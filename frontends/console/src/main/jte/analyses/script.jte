@@ -7,7 +7,7 @@
 @param dev.millrace.console.frame.ConsoleRequest request
 @param dev.millrace.console.analyses.ResultView view
 @param ScriptReport script
-!{var run = script.of(view.person());}
+!{var run = script.runFor(view.person());}
 <section class="card card--padded stack script" aria-labelledby="script">
   <h2 id="script">Custom script</h2>
   <p class="small job-text">From ${request.formats().name(script.file().bucket() + "/" + script.file().key())}. Millrace has not checked these results.</p>

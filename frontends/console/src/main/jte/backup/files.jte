@@ -66,9 +66,9 @@
                 @endif
                 <th class="table__name" scope="row">
                   @if(folder)
-                    <a class="file file--folder" href="${place.inner(entry.name()).url("")}">@template.frame.icon("folder")<span>${name}</span></a>
+                    <a class="file file--folder" href="${place.subfolder(entry.name()).url("")}">@template.frame.icon("folder")<span>${name}</span></a>
                   @elseif(!inBucket)
-                    <a class="file" href="${Url.of(place.inner(KeyPaths.parent(entry.name())).url(""), "find", KeyPaths.name(entry.name()))}">@template.frame.icon("file")<span>${name}<small>${size} · ${time}</small></span></a>
+                    <a class="file" href="${Url.of(place.subfolder(KeyPaths.parent(entry.name())).url(""), "find", KeyPaths.name(entry.name()))}">@template.frame.icon("file")<span>${name}<small>${size} · ${time}</small></span></a>
                   @else
                     <span class="file">@template.frame.icon(dev.millrace.console.files.FileType.of(new dev.millrace.model.ObjectKey(entry.name())).icon())<span>${name}<small>${size} · ${time}</small></span></span>
                   @endif

@@ -77,13 +77,13 @@
       @for(var version : view.versions())
         !{var time = formats.exactTime(version.createdMillis());}
         @if(version.deleteMarker())
-          <li class="is-trouble"><p><b>${time}</b>Deleted${authors.by(version)}</p></li>
+          <li class="is-trouble"><p><b>${time}</b>Deleted${authors.bySuffix(version)}</p></li>
         @elseif(version.current())
-          <li class="is-current"><p><b>${time}</b>${formats.size(version.sizeBytes())}${authors.by(version)}</p><span class="badge badge--live">Current</span></li>
+          <li class="is-current"><p><b>${time}</b>${formats.size(version.sizeBytes())}${authors.bySuffix(version)}</p><span class="badge badge--live">Current</span></li>
         @else
           <li>
             <p>
-              <b>${time}</b><a href="${view.url("/view", version)}" aria-label="${formats.size(version.sizeBytes())}: open the version from ${time}">${formats.size(version.sizeBytes())}</a>${authors.by(version)}${current != null && trash.contains(version) ? ", from a deleted file" : ""}
+              <b>${time}</b><a href="${view.url("/view", version)}" aria-label="${formats.size(version.sizeBytes())}: open the version from ${time}">${formats.size(version.sizeBytes())}</a>${authors.bySuffix(version)}${current != null && trash.contains(version) ? ", from a deleted file" : ""}
               @if(current != null && current.preview().isText() && !FileType.of(view.key()).equals(FileType.WORKBOOK))
                 · <a href="${view.url("/compare", version)}" aria-label="Compare the version from ${time}">Compare</a>
               @endif

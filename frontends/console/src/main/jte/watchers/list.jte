@@ -17,7 +17,7 @@
       <section class="card card--padded stack watcher" aria-labelledby="watcher-${watcher.id()}">
         <div class="row">
           <h2 id="watcher-${watcher.id()}">${watcher.host()}</h2>
-          <span class="badge ${WatcherPages.tone(watcher.state())}">${WatcherPages.label(watcher.state())}</span>
+          <span class="badge ${WatcherPages.badgeClass(watcher.state())}">${WatcherPages.label(watcher.state())}</span>
           <button class="button push" type="button" hx-get="/watchers/${watcher.id()}/remove" aria-label="Remove the watcher for ${formats.name(watcher.folder())} on ${watcher.host()}">Remove</button>
         </div>
         <p>Uploads <code>${formats.name(watcher.folder())}</code> to <code>${watcher.bucket().value()}/${formats.name(watcher.prefix())}</code> as ${watcher.owner()}.</p>

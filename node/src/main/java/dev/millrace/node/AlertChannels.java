@@ -87,7 +87,7 @@ final class AlertChannels {
   void copyConfiguredSettings(Predicate<String> isMaster, Clock clock, IdSource ids) {
     if (!settingsCopied) {
       try (Audit audit = Audit.shortLived(stored.records(), clock, ids)) {
-        stored.copyFile(node.toString(), configuredDestinations, isMaster, audit);
+        stored.recordFileSettings(node.toString(), configuredDestinations, isMaster, audit);
       }
       settingsCopied = true;
     }

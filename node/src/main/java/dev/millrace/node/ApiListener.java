@@ -54,7 +54,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
   private final S3Listener s3;
   private final URI address;
   private final ServerCertificates certificates;
-  private final FrontendService access;
+  private final FrontendService frontendService;
   private final Registration signInRegistration;
 
   /// The host to put in links while network access is enabled with the [NetworkSwitch], or empty
@@ -94,23 +94,23 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
 
   /// Starts the API and the S3 endpoint, and publishes their addresses in the home.
   ///
-  /// @param notReady supplies the reason why the node currently can't serve requests, or empty if
-  ///   it can
+  /// @param notReadyReason supplies the reason why the node currently can't serve requests, or
+  ///   empty if it can
   ApiListener(
       Home home,
       Binding binding,
       Supplier<BearerToken> token,
-      FrontendService access,
+      FrontendService frontendService,
       Sandbox sandbox,
       VolunteerEndpoint volunteers,
-      Supplier<Optional<String>> notReady) {
+      Supplier<Optional<String>> notReadyReason) {
     Site site = binding.web().site();
     warnIfPlainHttpIsExposed("api.host", binding.bind(), site.plainHttp());
     if (!binding.s3Bind().equals(binding.bind())) {
       warnIfPlainHttpIsExposed("s3.host", binding.s3Bind(), site.plainHttp());
     }
     this.home = home;
-    this.access = access;
+    this.frontendService = frontendService;
     this.binding = binding;
     List<String> hosts = List.of(binding.host(), binding.advertised());
     var ownCertificate =
@@ -137,12 +137,13 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
             HttpLimits.standard(),
             site,
             Optional.of(certificates));
-    access.volunteers().setCertificateFingerprint(certificates::fingerprint);
-    var endpoints = new GatewayEndpoints(certificates::privateChain, binding.s3Address());
+    frontendService.volunteers().setCertificateFingerprint(certificates::fingerprint);
+    var endpoints =
+        new GatewayEndpoints(certificates::chainUnlessPubliclyTrusted, binding.s3Address());
     List<Route> additionalRoutes =
         new ArrayList<>(
             binding.web().console()
-                ? Console.routes(access, sandbox, endpoints, Clock.system())
+                ? Console.routes(frontendService, sandbox, endpoints, Clock.system())
                 : List.of());
     additionalRoutes.add(volunteers.route());
     var api = new CompletableFuture<ApiServer>();
@@ -150,13 +151,13 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
         new S3Listener(
             binding,
             certificates,
-            access,
-            S3Config.USUAL_PORT,
+            frontendService,
+            S3Config.DEFAULT_PORT,
             (operation, status) -> {
               var _ = api.thenAccept(it -> it.recordS3Response(operation, status));
             });
     try {
-      this.server = ApiServer.start(config, access, additionalRoutes, notReady);
+      this.server = ApiServer.start(config, frontendService, additionalRoutes, notReadyReason);
       api.complete(server);
     } catch (RuntimeException e) {
       s3.close();
@@ -173,12 +174,13 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
       s3.close();
       throw e;
     }
-    this.signInRegistration = access.keepSignIn(home.node().toString(), binding.web().signIn());
+    this.signInRegistration =
+        frontendService.keepSignIn(home.node().toString(), binding.web().signIn());
     LOG.info("event=up address={} home={}", address, home.folder());
   }
 
   FrontendService service() {
-    return access;
+    return frontendService;
   }
 
   URI address() {
@@ -208,7 +210,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
     s3.listenOnNetwork(host);
     networkAddress = host;
     if (renewCertificate) {
-      host.ifPresent(certificates::cover);
+      host.ifPresent(certificates::ensureValidFor);
     }
   }
 
@@ -216,7 +218,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
   /// having a copy.
   Optional<String> keyReminder() {
     try {
-      var state = access.as(Caller.HOME).call(FirstDayOperations.STATE, Operation.NONE);
+      var state = frontendService.as(Caller.HOME).call(FirstDayOperations.STATE, Operation.NONE);
       if (state.keySaved()) {
         return Optional.empty();
       }
@@ -238,7 +240,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
     }
     try {
       return Optional.of(
-          access
+          frontendService
               .as(Caller.HOME)
               .call(AccountOperations.SETUP_CODE, Operation.NONE)
               .code()

@@ -182,8 +182,8 @@ final class BalancerRole implements AutoCloseable {
   }
 
   private void serve(Balancer balancer, HeldLease lease, Closer closer) {
-    api.balance(balancer, lease::valid);
-    closer.add(api::resign);
+    api.startBalancerRoutes(balancer, lease::valid);
+    closer.add(api::stopBalancerRoutes);
     closer.add(
         procedures.serve(
             BalancerCalls.RESULT,

@@ -15,8 +15,8 @@ final class BandwidthOperations {
   static void addTo(Handlers handlers, BandwidthMeter meter) {
     handlers.add(
         NetworkOperations.MEASURE_LINE,
-        (_, line) -> {
-          var result = meter.measure(NodeId.parse(line.from()), NodeId.parse(line.to()));
+        (_, link) -> {
+          var result = meter.measure(NodeId.parse(link.from()), NodeId.parse(link.to()));
           return new NetworkOperations.LineMeasurement(
               result.bytesPerSecond(), result.roundTripMicros());
         });

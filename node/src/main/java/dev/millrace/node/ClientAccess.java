@@ -64,7 +64,7 @@ final class ClientAccess implements NodeAccess {
   }
 
   @Override
-  public <T> Optional<T> atMember(Path home, Function<Admin, T> call) {
+  public <T> Optional<T> callAtLocalMember(Path home, Function<Admin, T> call) {
     return Optional.empty();
   }
 
@@ -101,47 +101,47 @@ final class ClientAccess implements NodeAccess {
 
   @Override
   public Supervision supervision() {
-    throw NodeAccess.needsNode("process supervision");
+    throw NodeAccess.needsNodeError("process supervision");
   }
 
   @Override
   public int up(UpRequest request, LockTimeout lockTimeout, Terminal terminal) {
-    throw NodeAccess.needsNode("up");
+    throw NodeAccess.needsNodeError("up");
   }
 
   @Override
   public CatalogReport restoreCatalog(Path home, Optional<Instant> upTo, LockTimeout lockTimeout) {
-    throw NodeAccess.needsNode("catalog restore");
+    throw NodeAccess.needsNodeError("catalog restore");
   }
 
   @Override
   public CatalogReport restoreCluster(
       Path home, Optional<Instant> upTo, boolean forced, LockTimeout lockTimeout) {
-    throw NodeAccess.needsNode("catalog restore");
+    throw NodeAccess.needsNodeError("catalog restore");
   }
 
   @Override
   public CatalogReport rebuildCatalog(Path home, boolean forced, LockTimeout lockTimeout) {
-    throw NodeAccess.needsNode("catalog rebuild");
+    throw NodeAccess.needsNodeError("catalog rebuild");
   }
 
   @Override
   public CatalogReport undoCatalog(Path home, Optional<String> replaced, LockTimeout lockTimeout) {
-    throw NodeAccess.needsNode("catalog undo");
+    throw NodeAccess.needsNodeError("catalog undo");
   }
 
   @Override
   public long recoverMasters(Path home, LockTimeout lockTimeout) {
-    throw NodeAccess.needsNode("masters recover");
+    throw NodeAccess.needsNodeError("masters recover");
   }
 
   @Override
   public BackupReader backup(String target, Map<String, String> variables, String recoveryKey) {
-    throw NodeAccess.needsNode("reading a backup directly");
+    throw NodeAccess.needsNodeError("reading a backup directly");
   }
 
   @Override
   public BackupReader backup(SealedTarget target, Path home) {
-    throw NodeAccess.needsNode("reading a backup directly");
+    throw NodeAccess.needsNodeError("reading a backup directly");
   }
 }

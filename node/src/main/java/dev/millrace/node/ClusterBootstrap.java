@@ -116,10 +116,10 @@ final class ClusterBootstrap {
     if (options.token().isPresent()) {
       join(options.token().get(), printMessage);
     } else if (!home.inCluster()) {
-      foundCluster(printMessage);
+      createCluster(printMessage);
     }
     if (Files.exists(foundingMarker())) {
-      CatalogFolder.foundCluster(context.catalog());
+      CatalogFolder.bootstrapCluster(context.catalog());
       HomeFiles.remove(foundingMarker());
     }
   }
@@ -140,12 +140,12 @@ final class ClusterBootstrap {
     joined.warnings().forEach(warning -> printMessage.accept("millrace: " + warning));
   }
 
-  private void foundCluster(Consumer<String> printMessage) {
+  private void createCluster(Consumer<String> printMessage) {
     MasterKeys keys = HomeKeys.open(home, context.random());
     adoptStore(printMessage);
     Set<Role> roles = options.roles().isEmpty() ? Set.of(Role.values()) : options.roles();
     ClusterId cluster = CatalogFolder.cluster(home.catalog());
-    Enrollment.found(
+    Enrollment.createCluster(
         settings(),
         cluster,
         CatalogFolder.lineage(home.catalog()).orElseThrow().life(),
@@ -166,12 +166,12 @@ final class ClusterBootstrap {
   private void adoptStore(Consumer<String> printMessage) {
     try (Disks disks =
         new DiskSet(home, context.config(), context.ids(), context.clock()).openForNewCluster()) {
-      EmbeddedNode.refuseLostCatalog(home, disks);
+      EmbeddedNode.failIfCatalogIsLost(home, disks);
     }
     try (RaftCatalog catalog = RaftCatalog.open(context.catalog())) {
       home.raiseFormat(CatalogFolder.FORMAT);
-      SystemBuckets.ensure(catalog, StoragePolicy.AUTO);
-      for (BucketName bucket : AutoPolicy.adopt(catalog)) {
+      SystemBuckets.createMissing(catalog, StoragePolicy.AUTO);
+      for (BucketName bucket : AutoPolicy.applyToSingleCopyBuckets(catalog)) {
         if (!BucketName.SYSTEM.contains(bucket)) {
           printMessage.accept(
               "bucket '%s' now has the auto policy: its files get up to three copies as machines join"

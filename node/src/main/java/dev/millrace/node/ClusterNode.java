@@ -91,8 +91,8 @@ final class ClusterNode implements AutoCloseable {
     this.runtime =
         closer.add(
             new JobRuntime(context.home(), context.config(), context.ids(), context.clock()));
-    runtime.expireCopies(context.duties());
-    runtime.keepEnginesWaiting();
+    runtime.startRemovingUnusedCopies(context.duties());
+    runtime.enablePrestartedEngines();
     this.workers = closer.add(new WorkerRole(context, network, runtime, storage.taskData()));
     var tasks =
         new NodeAdmin.Tasks(
@@ -178,7 +178,7 @@ final class ClusterNode implements AutoCloseable {
       }
     }
     stepBalancer(Service.BALANCERS.admits(roles));
-    GatewayList.follow(context.home().folder(), membership().map().members());
+    GatewayList.updateFromMembers(context.home().folder(), membership().map().members());
   }
 
   private void stepBalancer(boolean candidate) {
@@ -244,9 +244,10 @@ final class ClusterNode implements AutoCloseable {
     var volunteers =
         gateway.add(assembly.newVolunteerEndpoint(service, workers.proxyWorkers(context.clock())));
     Listeners listeners = context.listeners();
-    Addresses own = listeners.addresses();
-    String host = listeners.apiBind().equals(listeners.bind()) ? own.host() : listeners.apiBind();
-    String advertised = Listeners.isWildcard(listeners.apiBind()) ? own.host() : host;
+    Addresses ownAddresses = listeners.addresses();
+    String host =
+        listeners.apiBind().equals(listeners.bind()) ? ownAddresses.host() : listeners.apiBind();
+    String advertised = Listeners.isWildcard(listeners.apiBind()) ? ownAddresses.host() : host;
     ApiListener listener =
         gateway.add(
             new ApiListener(
@@ -255,7 +256,7 @@ final class ClusterNode implements AutoCloseable {
                     listeners.apiBind(),
                     host,
                     advertised,
-                    own.apiPort(),
+                    ownAddresses.apiPort(),
                     context.config().web(),
                     Optional.of(network::serverKey)),
                 keys::token,
@@ -264,7 +265,7 @@ final class ClusterNode implements AutoCloseable {
                 volunteers,
                 notReadyReason(new AvailabilityCheck(service.as(Caller.HOME), context.clock()))));
     volunteers.advertise(context.home().node());
-    admin.reachableAt(listener.address().toString());
+    admin.setAddress(listener.address().toString());
     serveClients(keys, service.guard().clientFiles());
     gateway.add(service.runRules());
     return listener;
@@ -279,25 +280,27 @@ final class ClusterNode implements AutoCloseable {
 
   /// Lets programs with client keys use the control port.
   private void serveClients(KeyHolder keys, ClientFiles files) {
-    var known = new KnownClients(membership(), keys.catalog());
+    var knownClients = new KnownClients(membership(), keys.catalog());
     ClientEndpoint endpoint =
         gateway.add(
             new ClientEndpoint(
-                known::findByPublicKey,
+                knownClients::findByPublicKey,
                 files,
-                workers.proxyWorkers(context.clock())::host,
+                workers.proxyWorkers(context.clock())::hostZeroMqProgram,
                 context.ids(),
                 context.clock()));
-    gateway.add(context.duties().startOnMapChange(Duty.CLIENT_KEYS, membership(), known::refresh));
+    gateway.add(
+        context.duties().startOnMapChange(Duty.CLIENT_KEYS, membership(), knownClients::refresh));
     gateway.add(context.duties().start(Duty.CLIENTS, endpoint::step));
     membership().serve(endpoint);
     clientUsage = endpoint::usage;
   }
 
   private List<ChunkId> chunksBeingRead(List<ChunkId> chunks) {
-    List<ChunkId> read = new ArrayList<>(storage.taskData().readers().among(chunks));
+    List<ChunkId> read = new ArrayList<>(storage.taskData().readers().neededAmong(chunks));
     Optional.ofNullable(keyHolder)
-        .ifPresent(keys -> read.addAll(keys.content().transfers().activeReads().among(chunks)));
+        .ifPresent(
+            keys -> read.addAll(keys.content().transfers().activeReads().neededAmong(chunks)));
     return read;
   }
 

@@ -50,8 +50,8 @@ final class ClusterRestore {
       MemberProxy master =
           closer.add(
               MemberProxy.ofStoppedMaster(
-                  home.cluster(), () -> HomeKeys.existing(home, random), clock));
-      MasterKeys keys = HomeKeys.existing(home, random);
+                  home.cluster(), () -> HomeKeys.openExisting(home, random), clock));
+      MasterKeys keys = HomeKeys.openExisting(home, random);
       DiskSet disks =
           new DiskSet(home, ConfigReader.read(home.folder().resolve("millrace.toml")), ids, clock);
       Procedures localProcedures = new Procedures(master);
@@ -78,20 +78,20 @@ final class ClusterRestore {
       try (RaftCatalog catalog = RaftCatalog.open(config)) {
         copies.addLaterVolumes(catalog);
       }
-      CatalogFolder.foundCluster(config);
+      CatalogFolder.bootstrapCluster(config);
       return report(restored, copies);
     }
   }
 
   private static CatalogReport report(CatalogRecovery.Restored restored, ClusterCopies copies) {
     List<String> notes = RecoverySession.notes(restored);
-    copies.leftOut().ifPresent(notes::add);
+    copies.describeMissingSources().ifPresent(notes::add);
     notes.add("chunks that aren't in the catalog are kept for a day");
     notes.add("start this master with 'millrace up'; the others then get the catalog from it");
     return new CatalogReport(
         RecoverySession.figures(restored),
         notes,
-        Stream.concat(copies.damaged().stream(), restored.lacking().stream())
+        Stream.concat(copies.describeDamagedCopies().stream(), restored.lacking().stream())
             .map(why ->
                 "catalog: not everything that was copied could be restored: %s: check the newest files"
                     .formatted(why))

@@ -47,7 +47,7 @@ final class ClusterService {
     LogSetup.toFile(home.folder());
     Provisioning provisioning = Provisioning.read(terminal);
     ClusterBootstrap bootstrap = new ClusterBootstrap(home, request, clock);
-    bootstrap.run(line -> UpService.say(terminal, line));
+    bootstrap.run(line -> UpService.printLine(terminal, line));
     LogSetup.toTerminal(terminal.context()::variable);
     LogSetup.silenceJdkLogging();
     LogSetup.neverBlock();
@@ -81,7 +81,7 @@ final class ClusterService {
       }
       if (!waitingMessageShown && clock.nanoTime() - startNanos > WAITING_MESSAGE_DELAY.toNanos()) {
         waitingMessageShown = true;
-        UpService.say(
+        UpService.printLine(
             terminal,
             BackgroundNodeStarter.WAITING_LINE
                 + node.membership().map().with(Role.MASTER).stream()

@@ -11,8 +11,8 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /// Wraps the catalog to count this node's changes. The catalog copier, which periodically saves a
 /// copy of the catalog in the store, uses the count to tell whether anything other than its own
-/// commits has changed. At shutdown, `shut` blocks further changes. Closing this wrapper doesn't
-/// close the underlying catalog. Thread-safe.
+/// commits has changed. At shutdown, `changesBlocked` blocks further changes. Closing this wrapper
+/// doesn't close the underlying catalog. Thread-safe.
 final class CountedCatalog implements Catalog {
   private final Catalog catalog;
   private final AtomicLong changes = new AtomicLong();
@@ -26,14 +26,14 @@ final class CountedCatalog implements Catalog {
   }
 
   /// The number of changes since this object was created, including those with an unknown outcome.
-  long changes() {
+  long changeCount() {
     return changes.get();
   }
 
   /// Waits for changes in progress and rejects all later ones, except volume commands. No version
   /// can be committed afterwards, so none will ever refer to a chunk that the catalog doesn't know
   /// at this point.
-  void shut() {
+  void blockChanges() {
     lock.writeLock().lock();
     try {
       changesBlocked = true;

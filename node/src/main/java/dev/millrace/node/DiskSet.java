@@ -58,13 +58,13 @@ final class DiskSet {
     List<Path> absent = new ArrayList<>();
     boolean done = false;
     try {
-      List<Path> known = HomeDisks.remembered(home);
+      List<Path> remembered = HomeDisks.remembered(home);
       for (Path folder : HomeDisks.folders(home, config.disks())) {
         boolean isHomeDisk = folder.equals(home.firstDisk());
         if (!isHomeDisk && Files.isDirectory(folder)) {
           HomePermissions.check(folder); // the home's own disk was checked with the home
         }
-        if (isHomeDisk ? firstStart : !known.contains(folder)) {
+        if (isHomeDisk ? firstStart : !remembered.contains(folder)) {
           stores.add(DiskStore.openOrCreate(folder, home.node(), options, ids, clock));
           HomeDisks.remember(home, folder);
         } else {
@@ -165,7 +165,7 @@ final class DiskSet {
 
   /// Adds a new disk and records it in the home, or reattaches an absent disk that has returned.
   synchronized DiskInfo add(Disks disks, String path) {
-    Path folder = HomeDisks.checked(path);
+    Path folder = HomeDisks.parsePath(path);
     if (!isAbsent(disks, folder)) {
       if (disks.disks().stream().anyMatch(disk -> disk.path().equals(folder))) {
         throw new MillraceException(
@@ -212,7 +212,7 @@ final class DiskSet {
   /// Permanently removes an absent disk. A home must always have its own disk, so that disk is
   /// recreated instead.
   synchronized void remove(Disks disks, String path) {
-    Path folder = HomeDisks.checked(path);
+    Path folder = HomeDisks.parsePath(path);
     if (!isAbsent(disks, folder)) {
       throw refusal(
           folder,

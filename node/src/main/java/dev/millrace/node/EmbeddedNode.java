@@ -117,7 +117,7 @@ public final class EmbeddedNode implements Millrace {
       NodeClock clock,
       Consumer<String> userNotices,
       Closer closer) {
-    home.requireAlone();
+    home.requireStandalone();
     this.home = home;
     this.token = new HomeToken(home.folder());
     this.closer = closer;
@@ -129,18 +129,18 @@ public final class EmbeddedNode implements Millrace {
     this.keys = HomeKeys.open(home, random);
     DiskSet diskSet = new DiskSet(home, config, ids, clock);
     Disks disks = closer.add(diskSet.openStandalone());
-    refuseLostCatalog(home, disks);
+    failIfCatalogIsLost(home, disks);
     var background = new Duties(clock, LogSetup.file(home.folder()).resolveSibling("duties"));
     RaftCatalog raft =
         closer.add(
             RaftCatalog.open(
                 CatalogConfig.embedded(home.catalog(), home.node(), clock, ids)
-                    .notifying(background.catalogWakeups()::signal),
+                    .withListener(background.catalogWakeups()::signal),
                 userNotices));
     home.raiseFormat(CatalogFolder.FORMAT);
     ids.startAfter(raft.lastId());
     CountedCatalog catalog = new CountedCatalog(raft);
-    this.duties = background.over(raft);
+    this.duties = background.withCatalog(raft);
     closer.add(duties.catalogWakeups().enable());
     closer.add(duties::save);
     StorageNodes nodes = new LocalStorageNodes(new StorageNode(home.node(), disks));
@@ -150,18 +150,18 @@ public final class EmbeddedNode implements Millrace {
     EncryptedContentStore content =
         new EncryptedContentStore(
             catalog, nodes, leases, keys, ids, Clock.system(), EncryptedContentStore.newPool());
-    SystemBuckets.ensure(catalog, SYSTEM_POLICY);
+    SystemBuckets.createMissing(catalog, SYSTEM_POLICY);
     HomeTime time = clock.homeTime();
     var places = new CatalogCopier.Places(raft, raft, content, ids);
     Path scratch = home.folder().resolve("catalog.copy");
-    var copier = new CatalogCopier(places, clock, time, catalog::changes, scratch);
+    var copier = new CatalogCopier(places, clock, time, catalog::changeCount, scratch);
     var parts =
         new NodeMaintenance.Parts(home, time, disks, nodes, catalog, raft, content, keys, copier);
     var maintenance = new NodeMaintenance(parts, config, duties, ids);
     health.trackOverdueScrubs(maintenance.scrubber());
     closer.add(() -> maintenance.lastRound(new SoleWriter()));
     this.runtime = closer.add(new JobRuntime(home, config, ids, clock));
-    runtime.expireCopies(duties);
+    runtime.startRemovingUnusedCopies(duties);
     this.sampler = new ResourceSampler(runtime::runningTasks);
     ResumeRule resumeRule = runtime.resumeRule();
     JobRuntime.Local local = runtime.start(catalog, content, closer);
@@ -219,7 +219,7 @@ public final class EmbeddedNode implements Millrace {
 
   /// Refuses to start if the disks hold chunks but the catalog is missing. Continuing would show an
   /// empty store, and delete the chunks a day later.
-  static void refuseLostCatalog(Home home, Disks disks) {
+  static void failIfCatalogIsLost(Home home, Disks disks) {
     if (disks.usage().chunks() > 0 && CatalogFolder.isMissingOrEmpty(home.catalog())) {
       throw new MillraceException(
           ErrorCode.CORRUPT_CATALOG,
@@ -231,14 +231,14 @@ public final class EmbeddedNode implements Millrace {
   /// Opens the node of a home in this process. It doesn't wait if another process is using the
   /// home.
   ///
-  /// @throws dev.millrace.base.MillraceException HOME_IN_USE and the failures of [#over]
+  /// @throws dev.millrace.base.MillraceException HOME_IN_USE and the failures of [#startInHome]
   public static EmbeddedNode open(Path home) {
     return open(home, Clock.system());
   }
 
   /// Opens a home with the given clock.
   public static EmbeddedNode open(Path home, Clock clock) {
-    return over(
+    return startInHome(
         HomeOpener.openExclusively(home, NodeAccess.LockTimeout.none()),
         Map.of(),
         Resume.AT_ONCE,
@@ -250,7 +250,7 @@ public final class EmbeddedNode implements Millrace {
   ///
   /// @throws dev.millrace.base.MillraceException HOME_VERSION, KEY_MISSING, CORRUPT_CATALOG,
   ///   CORRUPT_LOG, CONFIGURATION, DISK_FULL, READ_ONLY, ACCESS_DENIED, IO_ERROR
-  static EmbeddedNode over(
+  static EmbeddedNode startInHome(
       Home home,
       Map<String, String> settings,
       Resume resume,
@@ -318,7 +318,7 @@ public final class EmbeddedNode implements Millrace {
 
   @Override
   public boolean mayHaveUses(KeyScope scope) {
-    return FileUses.mayExist(records, scope);
+    return FileUses.mayHaveDependents(records, scope);
   }
 
   /// Returns a view of this node for the command that opened it. Closing the view closes the node.
@@ -333,16 +333,16 @@ public final class EmbeddedNode implements Millrace {
 
   /// Registers the node's running API listener, and exposes it to the network if network access is
   /// enabled.
-  void servedBy(ApiListener listener) {
-    listensAt(listener.address(), listener::publicUrl);
+  void attachListener(ApiListener listener) {
+    setApiAddress(listener.address(), listener::publicUrl);
     api = Optional.of(listener);
     network.attach(listener);
   }
 
   /// Sets the address of this node's API.
-  void listensAt(URI address, Supplier<URI> publicUrlSupplier) {
+  void setApiAddress(URI address, Supplier<URI> publicUrlSupplier) {
     publicUrl = publicUrlSupplier;
-    admin.reachableAt(address.toString());
+    admin.setAddress(address.toString());
   }
 
   @Override
@@ -402,7 +402,7 @@ public final class EmbeddedNode implements Millrace {
   /// backups, and send events and alerts. They run until the returned registration is closed.
   Registration startDuties() {
     dutiesStarted = true;
-    runtime.keepEnginesWaiting();
+    runtime.enablePrestartedEngines();
     return Registration.of(
         health.start(),
         sampler.start(duties),

@@ -54,8 +54,8 @@ final class GatewayDiscovery {
   ///
   /// @return empty if `millrace local` has stopped and the home has its own store
   /// @throws MillraceException UNAVAILABLE, CANCELLED
-  Optional<Millrace> open(LockTimeout waiting) {
-    awaitStart(waiting);
+  Optional<Millrace> open(LockTimeout lockTimeout) {
+    awaitStart(lockTimeout);
     if (!hasGatewayList() && Files.exists(folder.resolve("catalog")) && localGateways().isEmpty()) {
       return Optional.empty();
     }
@@ -93,26 +93,26 @@ final class GatewayDiscovery {
     return Files.exists(folder.resolve(GatewayList.NAME));
   }
 
-  private void awaitStart(LockTimeout waiting) {
+  private void awaitStart(LockTimeout lockTimeout) {
     Clock clock = Clock.system();
     long startNanos = clock.nanoTime();
-    for (boolean waitAnnounced = false; starting(); waitAnnounced = true) {
-      if (Duration.ofNanos(clock.nanoTime() - startNanos).compareTo(waiting.limit()) >= 0) {
+    for (boolean waitAnnounced = false; isClusterStarting(); waitAnnounced = true) {
+      if (Duration.ofNanos(clock.nanoTime() - startNanos).compareTo(lockTimeout.limit()) >= 0) {
         throw new MillraceException(
             ErrorCode.UNAVAILABLE,
             "home " + folder + ": its cluster is still starting: wait longer with --wait");
       }
       if (!waitAnnounced) {
-        waiting.told().accept("home " + folder + ": waiting until its cluster is ready");
+        lockTimeout.told().accept("home " + folder + ": waiting until its cluster is ready");
       }
-      waiting.stop().pause(PAUSE);
+      lockTimeout.stop().pause(PAUSE);
     }
   }
 
-  private boolean starting() {
+  private boolean isClusterStarting() {
     if (hasGatewayList()) {
       return Files.exists(RunningNode.tokenFile(folder))
-          && running(folder).isEmpty()
+          && runningGateway(folder).isEmpty()
           && Home.holder(folder).isPresent()
           && !anyListens();
     }
@@ -160,7 +160,8 @@ final class GatewayDiscovery {
     BearerToken token = BearerToken.read(RunningNode.tokenFile(folder));
     Path authority = folder.resolve(GatewayList.AUTHORITY);
     Map<URI, Gateway> found = new LinkedHashMap<>();
-    running(folder).ifPresent(own -> found.put(own.address(), own));
+    runningGateway(folder)
+        .ifPresent(localGateway -> found.put(localGateway.address(), localGateway));
     for (URI address : GatewayList.read(folder)) {
       TlsChoice tls =
           Hosts.isLoopback(Endpoint.of(address).host()) && !Files.exists(authority)
@@ -179,11 +180,11 @@ final class GatewayDiscovery {
         .sorted()
         .map(local::resolve)
         .filter(Files::isDirectory)
-        .flatMap(home -> running(home).stream())
+        .flatMap(home -> runningGateway(home).stream())
         .toList();
   }
 
-  private Optional<Gateway> running(Path home) {
+  private Optional<Gateway> runningGateway(Path home) {
     return RunningNode.find(home)
         .filter(RunningNode::alive)
         .map(node -> node.gateway(home, home.equals(folder)));

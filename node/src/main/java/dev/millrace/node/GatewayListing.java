@@ -29,7 +29,7 @@ final class GatewayListing {
   /// Returns both a gateway's own address and its public address, because the public one may belong
   /// to a proxy, and its own may be on a private network.
   private static Stream<VerifiedGateway> addresses(Member gateway, VolunteerRecords records) {
-    return records.advertised(gateway.id()).stream()
+    return records.advertisedAddress(gateway.id()).stream()
         .flatMap(advertised ->
             advertised.fingerprint().stream()
                 .flatMap(fingerprint ->

@@ -68,9 +68,10 @@ public final class HomeAccess implements NodeAccess {
         return cluster.get();
       }
     }
-    return switch (HomeOpener.enter(home, lockTimeout)) {
-      case Found.Own(Home own) ->
-          EmbeddedNode.over(own, Map.of(), Resume.WHEN_ASKED, clock, lockTimeout.told())
+    return switch (HomeOpener.openOrFindNode(home, lockTimeout)) {
+      case Found.Own(Home openedHome) ->
+          EmbeddedNode.startInHome(
+                  openedHome, Map.of(), Resume.WHEN_ASKED, clock, lockTimeout.told())
               .forCommand();
       case Found.Running(RunningNode running) -> RemoteMillrace.of(running.gateway(home, true));
     };
@@ -89,7 +90,7 @@ public final class HomeAccess implements NodeAccess {
   }
 
   @Override
-  public <T> Optional<T> atMember(Path home, Function<Admin, T> call) {
+  public <T> Optional<T> callAtLocalMember(Path home, Function<Admin, T> call) {
     return Files.exists(home.resolve(GatewayList.NAME)) && Enrollment.isMember(Home.cluster(home))
         ? Optional.of(LocalDataPortClient.call(home, clock, call))
         : Optional.empty();
@@ -137,10 +138,11 @@ public final class HomeAccess implements NodeAccess {
   }
 
   @Override
-  public int up(UpRequest asked, LockTimeout lockTimeout, Terminal terminal) {
-    Map<String, String> settings = new HashMap<>(Provisioning.read(terminal).wanted().settings());
-    settings.putAll(asked.settings());
-    var request = new UpRequest(asked.home(), settings, asked.clusterOptions());
+  public int up(UpRequest requested, LockTimeout lockTimeout, Terminal terminal) {
+    Map<String, String> settings =
+        new HashMap<>(Provisioning.read(terminal).requested().settings());
+    settings.putAll(requested.settings());
+    var request = new UpRequest(requested.home(), settings, requested.clusterOptions());
     Home home = HomeOpener.openExclusively(request.home(), lockTimeout);
     if (home.inCluster()
         || !request.clusterOptions().equals(ClusterOptions.NONE)
@@ -150,7 +152,8 @@ public final class HomeAccess implements NodeAccess {
       }
     } else {
       try (EmbeddedNode node =
-          EmbeddedNode.over(home, request.settings(), Resume.AT_ONCE, clock, lockTimeout.told())) {
+          EmbeddedNode.startInHome(
+              home, request.settings(), Resume.AT_ONCE, clock, lockTimeout.told())) {
         UpService.run(node, terminal);
       }
     }
@@ -158,8 +161,9 @@ public final class HomeAccess implements NodeAccess {
   }
 
   @Override
-  public void volunteer(VolunteerRequest request, Consumer<String> owner, Terminal terminal) {
-    new ClientAccess(clock).volunteer(request, owner, terminal);
+  public void volunteer(
+      VolunteerRequest request, Consumer<String> onStatusMessage, Terminal terminal) {
+    new ClientAccess(clock).volunteer(request, onStatusMessage, terminal);
   }
 
   @Override
@@ -173,8 +177,8 @@ public final class HomeAccess implements NodeAccess {
   @Override
   public CatalogReport restoreCluster(
       Path home, Optional<Instant> upTo, boolean forced, LockTimeout lockTimeout) {
-    try (Home own = HomeOpener.openExclusively(home, lockTimeout)) {
-      return new ClusterRestore(own, clock).run(upTo, forced);
+    try (Home openedHome = HomeOpener.openExclusively(home, lockTimeout)) {
+      return new ClusterRestore(openedHome, clock).run(upTo, forced);
     }
   }
 
@@ -218,7 +222,7 @@ public final class HomeAccess implements NodeAccess {
       }
       LogSetup.toFile(folder);
       IdSource ids = new IdSource(clock, new SecureRandom());
-      return CatalogFolder.recoverAlone(
+      return CatalogFolder.recoverAsOnlyVoter(
           CatalogConfig.embedded(home.catalog(), home.node(), clock, ids));
     }
   }

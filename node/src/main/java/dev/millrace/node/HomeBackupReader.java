@@ -69,7 +69,7 @@ final class HomeBackupReader implements BackupReader {
 
     @Override
     public synchronized void check() {
-      listener.at(done, total);
+      listener.report(done, total);
     }
 
     @Override
@@ -97,7 +97,7 @@ final class HomeBackupReader implements BackupReader {
                     ErrorCode.KEY_MISSING,
                     "home %s: it does not have the store's master keys: add --recovery-key-stdin"
                         .formatted(home)));
-    return new HomeBackupReader(TargetSecrets.of(encryptedTarget, keys), clock);
+    return new HomeBackupReader(TargetSecrets.decrypt(encryptedTarget, keys), clock);
   }
 
   private static Path scratch() {
@@ -135,8 +135,8 @@ final class HomeBackupReader implements BackupReader {
     } finally {
       percentToVerify =
           new Verification(repository, KnownSnapshots.NONE, TaskProgress.of(stop::check))
-              .afterReading(scratch())
-              .map(_ -> DamageNote.hasAll(repository) ? 0 : 100);
+              .recordDamageAfterReading(scratch())
+              .map(_ -> DamageNote.listsAllDamage(repository) ? 0 : 100);
     }
   }
 
@@ -150,11 +150,11 @@ final class HomeBackupReader implements BackupReader {
       Optional<String> snapshot,
       Path folder,
       boolean cluster,
-      NodeAccess.LockTimeout waiting,
+      NodeAccess.LockTimeout lockTimeout,
       BackupReader.ProgressListener listener) {
     requireEmpty(folder);
     var restore = new StoreRestore(source, snapshot, new Watched(listener));
-    try (Home home = HomeOpener.openExclusively(folder, waiting)) {
+    try (Home home = HomeOpener.openExclusively(folder, lockTimeout)) {
       requireEmpty(folder);
       LogSetup.toFile(folder);
       var ids = new IdSource(clock, new SecureRandom());
@@ -172,7 +172,7 @@ final class HomeBackupReader implements BackupReader {
             new StoreRestore.LocalDisks(
                 new StorageVolumes(home.node(), disks, nodes, _ -> false), nodes);
         report =
-            restore.into(
+            restore.restoreInto(
                 new StoreRestore.Destination(
                     CatalogConfig.embedded(catalog, home.node(), clock, ids),
                     home.masterKeys(),

@@ -27,7 +27,7 @@ public final class HomeKeys {
   public static MasterKeys open(Home home, SecureRandom random) {
     boolean fresh = !Files.exists(home.catalog()) && !Files.exists(home.firstDisk());
     if (!fresh || Files.exists(home.masterKeys()) || System.getenv(VARIABLE) != null) {
-      return existing(home, random);
+      return openExisting(home, random);
     }
     HomeFiles.makePrivateFolder(home.folder().resolve("keys"));
     return MasterKeys.create(home.masterKeys(), random);
@@ -36,7 +36,7 @@ public final class HomeKeys {
   /// Opens the existing keys of a home.
   ///
   /// @throws MillraceException KEY_MISSING, CONFIGURATION
-  static MasterKeys existing(Home home, SecureRandom random) {
+  static MasterKeys openExisting(Home home, SecureRandom random) {
     return find(home.folder(), random)
         .orElseThrow(() ->
             new MillraceException(

@@ -50,23 +50,24 @@ final class HomeOpener {
   ///
   /// @throws MillraceException HOME_IN_USE if another command keeps the home open beyond the
   ///   timeout, CANCELLED, and the failures of [Home#open]
-  static Found enter(Path folder, LockTimeout lockTimeout) {
-    return new HomeOpener(folder, lockTimeout).enter();
+  static Found openOrFindNode(Path folder, LockTimeout lockTimeout) {
+    return new HomeOpener(folder, lockTimeout).openOrFindNode();
   }
 
   /// Opens the home for this process alone. Fails if a node is running on it or if it contains a
   /// login.
   ///
-  /// @throws MillraceException as [#enter], and HOME_IN_USE immediately if a node is running
+  /// @throws MillraceException as [#openOrFindNode], and HOME_IN_USE immediately if a node is
+  ///   running
   static Home openExclusively(Path folder, LockTimeout lockTimeout) {
     Login.requireNone(folder);
-    return switch (enter(folder, lockTimeout)) {
+    return switch (openOrFindNode(folder, lockTimeout)) {
       case Found.Own(Home home) -> home;
       case Found.Running(RunningNode node) -> throw inUse(folder, node);
     };
   }
 
-  private Found enter() {
+  private Found openOrFindNode() {
     if (!Files.isRegularFile(folder.resolve("home"))) {
       HomeFolderCheck.prepare(folder, lockTimeout.told());
     }

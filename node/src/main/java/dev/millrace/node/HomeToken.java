@@ -21,8 +21,8 @@ final class HomeToken {
 
   /// Returns the home's token. The first call creates the file if it is missing.
   BearerToken current() {
-    BearerToken known = token;
-    return known == null ? load() : known;
+    BearerToken cached = token;
+    return cached == null ? load() : cached;
   }
 
   private synchronized BearerToken load() {

@@ -29,8 +29,8 @@ record JobResumeState(Map<String, String> jars, Map<JobId, Entry> jobs) {
   ///
   /// @param resting whether the node shut down cleanly while the job was unfinished
   /// @param tasks the number of finished tasks that were recorded
-  /// @param ends the number of crashes since the last task was recorded
-  record Entry(boolean resting, int tasks, int ends) {}
+  /// @param crashes the number of crashes since the last task was recorded
+  record Entry(boolean resting, int tasks, int crashes) {}
 
   JobResumeState {
     jars = Map.copyOf(jars);
@@ -57,8 +57,8 @@ record JobResumeState(Map<String, String> jars, Map<JobId, Entry> jobs) {
       return;
     }
     try {
-      int ends = words.length == 3 ? 1 : Integer.parseInt(words[3]);
-      jobs.put(JobId.parse(words[1]), new Entry(resting, Integer.parseInt(words[2]), ends));
+      int crashes = words.length == 3 ? 1 : Integer.parseInt(words[3]);
+      jobs.put(JobId.parse(words[1]), new Entry(resting, Integer.parseInt(words[2]), crashes));
     } catch (MillraceException | NumberFormatException _) {
       // Ignore the damaged line.
     }
@@ -69,7 +69,7 @@ record JobResumeState(Map<String, String> jars, Map<JobId, Entry> jobs) {
     new TreeMap<>(jars).forEach((name, version) -> line(text, "plugin", name, version));
     new TreeMap<>(jobs)
         .forEach((job, entry) ->
-            line(text, entry.resting ? RESTING : RESUMED, job, entry.tasks, entry.ends));
+            line(text, entry.resting ? RESTING : RESUMED, job, entry.tasks, entry.crashes));
     return text.toString();
   }
 
@@ -81,9 +81,9 @@ record JobResumeState(Map<String, String> jars, Map<JobId, Entry> jobs) {
     text.append('\n');
   }
 
-  JobResumeState withResumed(JobId job, int tasks, int ends) {
+  JobResumeState withResumed(JobId job, int tasks, int crashes) {
     Map<JobId, Entry> more = new TreeMap<>(jobs);
-    more.put(job, new Entry(false, tasks, ends));
+    more.put(job, new Entry(false, tasks, crashes));
     return new JobResumeState(jars, more);
   }
 
@@ -93,14 +93,14 @@ record JobResumeState(Map<String, String> jars, Map<JobId, Entry> jobs) {
     Map<JobId, Entry> resting = new TreeMap<>();
     for (JobId job : unfinishedJobs) {
       Entry entry = jobs.getOrDefault(job, new Entry(true, 0, 0));
-      resting.put(job, new Entry(true, entry.tasks, entry.ends));
+      resting.put(job, new Entry(true, entry.tasks, entry.crashes));
     }
     return new JobResumeState(jars, resting);
   }
 
   /// Returns whether an instruction (a program provided by a plug-in) came from a different jar at
   /// the previous start. An unknown jar counts as different.
-  boolean isOtherJar(String instruction, String version) {
+  boolean hasJarChanged(String instruction, String version) {
     return !version.equals(jars.get(instruction));
   }
 
@@ -114,7 +114,7 @@ record JobResumeState(Map<String, String> jars, Map<JobId, Entry> jobs) {
     if (entry == null) {
       return 1;
     }
-    int before = tasks > entry.tasks ? 0 : entry.ends;
+    int before = tasks > entry.tasks ? 0 : entry.crashes;
     return entry.resting ? before : before + 1;
   }
 }

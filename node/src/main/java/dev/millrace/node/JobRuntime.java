@@ -78,7 +78,7 @@ final class JobRuntime implements AutoCloseable {
     this.home = home;
     this.ids = ids;
     this.clock = clock;
-    this.slots = Slots.ofThisProcess().configured(config.slots());
+    this.slots = Slots.ofThisProcess().countFor(config.slots());
     this.capacity = config.capacity();
     List<Path> secretPaths = new ArrayList<>(config.disks());
     secretPaths.add(home.folder());
@@ -93,8 +93,8 @@ final class JobRuntime implements AutoCloseable {
     this.guardedSandbox = new DowngradeGuard(sandbox, home.folder().resolve("sandbox-level"));
     this.views = new Views(sandbox, new FuseMountFailure(home)::save);
     this.waitingProcesses = new WaitingProcesses(sandbox, views);
-    if (sandbox.removeRemains()) {
-      views.removeRemains();
+    if (sandbox.removeLeftovers()) {
+      views.removeLeftovers();
     }
     this.shippedFiles =
         new ShippedFiles(home.folder().resolve("programs"), ShippedFiles.MAX_IDLE_BYTES);
@@ -116,7 +116,7 @@ final class JobRuntime implements AutoCloseable {
 
   /// Starts the background task that removes the worker's unused copies of stored files. It runs
   /// until this object is closed.
-  void expireCopies(Duties duties) {
+  void startRemovingUnusedCopies(Duties duties) {
     maintenance.add(
         duties.start(
             Duty.WORKER_COPIES,
@@ -130,7 +130,7 @@ final class JobRuntime implements AutoCloseable {
   }
 
   /// Makes each later query leave a started SQL engine ready for the next query.
-  void keepEnginesWaiting() {
+  void enablePrestartedEngines() {
     waitingProcesses.enable();
   }
 
@@ -147,7 +147,7 @@ final class JobRuntime implements AutoCloseable {
   /// sandbox.
   NodeCapabilities capabilities() {
     return new NodeCapabilities(
-        plugins.instructions(), () -> sandbox.lastReport().map(guardedSandbox::checked));
+        plugins.instructions(), () -> sandbox.lastReport().map(guardedSandbox::flagDowngrade));
   }
 
   /// Lets this node's worker report the machine's capabilities and free disk space to the
@@ -174,7 +174,7 @@ final class JobRuntime implements AutoCloseable {
 
   /// Tests the sandbox again and returns the report that `doctor` shows.
   SandboxReport checkup() {
-    SandboxReport report = guardedSandbox.checked(sandbox.retest());
+    SandboxReport report = guardedSandbox.flagDowngrade(sandbox.retest());
     return new SandboxReport(
         report.level(),
         Stream.concat(report.properties().stream(), Stream.of(views.test())).toList());
@@ -240,7 +240,7 @@ final class JobRuntime implements AutoCloseable {
   /// Returns the rule that decides which unfinished jobs are resumed after a restart.
   ResumeRule resumeRule() {
     return new UnfinishedJobs(
-        home.node(), home.folder().resolve("plugin-jobs"), plugins.versions());
+        home.node(), home.folder().resolve("plugin-jobs"), plugins.jarDigests());
   }
 
   @Override

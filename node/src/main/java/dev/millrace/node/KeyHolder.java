@@ -72,13 +72,13 @@ final class KeyHolder {
             context.ids(),
             context.clock(),
             storage.contentPool());
-    closer.add(shared.follow(network.procedures(), context.duties()));
+    closer.add(shared.followLeader(network.procedures(), context.duties()));
   }
 
   private static MasterKeys keys(NodeContext context, Peers peers) {
     Home home = context.home();
     if (Files.exists(home.masterKeys()) || System.getenv(HomeKeys.VARIABLE) != null) {
-      return HomeKeys.existing(home, context.random());
+      return HomeKeys.openExisting(home, context.random());
     }
     HomeFiles.makePrivateFolder(home.folder().resolve("keys"));
     return ClusterKeys.fetch(peers, home.masterKeys(), context.random());
@@ -102,12 +102,12 @@ final class KeyHolder {
     return keys;
   }
 
-  ClusterKeys shared() {
+  ClusterKeys clusterKeys() {
     return shared;
   }
 
-  TokenSecret tokenSecret(Bytes ofMasters, int masterKey) {
-    return new TokenSecret(ofMasters, masterKey, keys.chunkTokenSalt(masterKey));
+  TokenSecret tokenSecret(Bytes mastersSecret, int masterKey) {
+    return new TokenSecret(mastersSecret, masterKey, keys.chunkTokenSalt(masterKey));
   }
 
   KeyRotationTask rotation(LeadershipTerm term, KeyRegister register) {
@@ -135,7 +135,7 @@ final class KeyHolder {
 
   /// Recovers a file version that exists only in an old catalog that has been replaced. Its chunks
   /// are read from whichever nodes still have them, and stored as a new file in `bucket`.
-  void storeAgain(StoredVersion version, BucketName bucket) {
+  void recoverVersion(StoredVersion version, BucketName bucket) {
     if (ErasedList.hasVersion(catalog, version.id())) {
       return; // The version was erased on purpose.
     }

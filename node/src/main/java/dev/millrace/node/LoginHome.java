@@ -26,7 +26,7 @@ final class LoginHome {
   /// `millrace ls` creates, is allowed and left in place.
   ///
   /// @throws MillraceException PRECONDITION_FAILED
-  static void prepare(Path folder, LockTimeout waiting, Clock clock) {
+  static void prepare(Path folder, LockTimeout lockTimeout, Clock clock) {
     HomeFiles.makePrivateFolder(folder);
     if (Files.exists(folder.resolve(Login.FILE))) {
       return;
@@ -38,10 +38,11 @@ final class LoginHome {
     if (!Files.exists(folder.resolve("home"))) {
       return;
     }
-    if (!(HomeOpener.enter(folder, waiting) instanceof Found.Own(Home own))) {
+    if (!(HomeOpener.openOrFindNode(folder, lockTimeout) instanceof Found.Own(Home home))) {
       throw refusal(folder, "a node is running on it");
     }
-    try (Millrace node = EmbeddedNode.over(own, Map.of(), Resume.WHEN_ASKED, clock, _ -> {})) {
+    try (Millrace node =
+        EmbeddedNode.startInHome(home, Map.of(), Resume.WHEN_ASKED, clock, _ -> {})) {
       if (!node.files().buckets().isEmpty()
           || !node.jobs().list(JobFilter.ALL, Optional.empty(), 1).entries().isEmpty()) {
         throw refusal(folder, "it has buckets or jobs of its own");

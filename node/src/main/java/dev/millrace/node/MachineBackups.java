@@ -63,7 +63,9 @@ final class MachineBackups implements AutoCloseable {
                     Optional::empty,
                     duties));
     this.schedule =
-        own -> new BackupScheduler(store.catalog(), own, ids, duties.clock()).keepRunning(duties);
+        backupMaster ->
+            new BackupScheduler(store.catalog(), backupMaster, ids, duties.clock())
+                .keepRunning(duties);
   }
 
   synchronized BackupMaster master() {

@@ -62,7 +62,7 @@ final class MachineHealth implements AutoCloseable {
     this.mountFailure = new FuseMountFailure(home);
     this.duties = duties;
     var volumes = new StorageVolumes(home.node(), disks, nodes, volume -> overdue.test(volume));
-    this.ledger = new MachineLedger(catalog, catalog::changes, volumes, clock);
+    this.ledger = new MachineLedger(catalog, catalog::changeCount, volumes, clock);
     ledger.checkKeys(keys);
     this.store =
         new StoreHealth(
@@ -112,7 +112,7 @@ final class MachineHealth implements AutoCloseable {
   /// Keeps the ledger of a running node up to date, until the result is closed.
   Registration start() {
     return Registration.of(
-        duties.start(Duty.DOUBTED_RESULTS, store.doubts()::step),
+        duties.start(Duty.DOUBTED_RESULTS, store.unverifiedResults()::step),
         duties.start(
             Duty.MACHINE_LEDGER,
             () -> {

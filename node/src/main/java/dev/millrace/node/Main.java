@@ -11,7 +11,7 @@ public final class Main {
 
   /// Runs one command and ends the process with its exit status.
   public static void main(String[] args) {
-    String owner = System.getenv(ParentWatchdog.OWNER);
+    String owner = System.getenv(ParentWatchdog.OWNER_PID_VARIABLE);
     if (owner != null) {
       ParentWatchdog.watchOwner(Long.parseLong(owner));
     }

@@ -64,7 +64,7 @@ final class MasterRole implements AutoCloseable {
 
   private final NodeContext context;
   private final NodeNetwork network;
-  private final KeyHolder holder;
+  private final KeyHolder keyHolder;
 
   private final PeerApi api;
   private final ReplicatedCatalog raft;
@@ -113,12 +113,12 @@ final class MasterRole implements AutoCloseable {
   MasterRole(
       NodeContext context,
       NodeNetwork network,
-      KeyHolder holder,
+      KeyHolder keyHolder,
       PeerApi api,
       Supplier<WriteLatency> latency) {
     this.context = context;
     this.network = network;
-    this.holder = holder;
+    this.keyHolder = keyHolder;
 
     this.api = api;
     Membership membership = network.membership();
@@ -127,16 +127,16 @@ final class MasterRole implements AutoCloseable {
             context.listeners().bind(),
             context.listeners().addresses(),
             context.config().cluster().electionTimeout(),
-            membership.ownKey(),
+            membership.tlsKey(),
             membership.mastersTrust(),
             latency);
     this.raft =
         ReplicatedCatalog.open(
             context.catalog(), replication, membership, network.peers(), network.procedures());
-    this.served = holder.catalog().serve(raft, network.procedures());
+    this.served = keyHolder.catalog().serve(raft, network.procedures());
     this.alerts =
         new AlertChannels(
-            new StoredAlertSettings(new Records(holder.catalog()), holder.masterKeys()),
+            new StoredAlertSettings(new Records(keyHolder.catalog()), keyHolder.masterKeys()),
             context.home().node(),
             context.config().alerts());
 
@@ -148,7 +148,9 @@ final class MasterRole implements AutoCloseable {
             context.duties().startOnCatalogChange(Duty.ALERT_SETTINGS, this::copyAlertSettings),
             context.duties().startOnCatalogChange(Duty.HOME_FORMAT, this::raiseHomeFormat),
             context.duties().start(Duty.HOME_TIME, context.clock().homeTime()::save),
-            context.duties().start(Duty.LOST_FILES, () -> raft.recoverLost(holder::storeAgain)));
+            context
+                .duties()
+                .start(Duty.LOST_FILES, () -> raft.recoverLostVersions(keyHolder::recoverVersion)));
     raft.start(this::lead);
   }
 
@@ -157,10 +159,10 @@ final class MasterRole implements AutoCloseable {
   private Registration serveBackups() {
     var store =
         new SnapshotWriter.Source(
-            holder.catalog(),
+            keyHolder.catalog(),
             raft::exportCurrent,
-            holder.content().transfers().encryptedChunks(),
-            holder.masterKeys(),
+            keyHolder.content().transfers().encryptedChunks(),
+            keyHolder.masterKeys(),
             context.clock(),
             context.config().storeSettings());
     var master =
@@ -171,10 +173,10 @@ final class MasterRole implements AutoCloseable {
                 () -> HomeDisks.folders(context.home(), context.config().disks()),
                 store,
                 new FileRestore.Store(
-                    holder.catalog(),
-                    holder.content(),
-                    holder.leases(),
-                    holder.masterKeys(),
+                    keyHolder.catalog(),
+                    keyHolder.content(),
+                    keyHolder.leases(),
+                    keyHolder.masterKeys(),
                     context.ids(),
                     context.clock()),
                 raft::storedFormat,
@@ -209,7 +211,7 @@ final class MasterRole implements AutoCloseable {
       // running after the term.
       Closer diskUsers = parts.add(new Closer());
       CountedTerm term = new CountedTerm(newTerm, new CountedCatalog(newTerm.catalog()));
-      Duties duties = context.duties().over(term.catalog());
+      Duties duties = context.duties().withCatalog(term.catalog());
       context.ids().startAfter(raft.lastId());
       HomeTime time = context.clock().homeTime();
       CatalogCopier copier = copier(term, time);
@@ -220,9 +222,9 @@ final class MasterRole implements AutoCloseable {
       var store =
           new StoreHealth(
               newTerm.catalog(),
-              holder.masterKeys(),
+              keyHolder.masterKeys(),
               search,
-              () -> reports.lastHeard(duties),
+              () -> reports.lastKnownStates(duties),
               term::appliedMillis,
               raft::storedFormat,
               context.clock());
@@ -239,7 +241,7 @@ final class MasterRole implements AutoCloseable {
       diskUsers.add(
           NodeMaintenance.startCatalogMaintenance(
               term.catalog(),
-              holder.eraseParts(term.catalog()).content(),
+              keyHolder.eraseParts(term.catalog()).content(),
               copier,
               time,
               context.config(),
@@ -247,22 +249,23 @@ final class MasterRole implements AutoCloseable {
               duties));
       parts.add(
           duties.start(
-              Duty.ERASURES, new PendingErasures(holder.eraseParts(term.catalog()))::step));
-      parts.add(new EventSender(term.catalog(), holder.masterKeys(), duties).start());
+              Duty.ERASURES, new PendingErasures(keyHolder.eraseParts(term.catalog()))::step));
+      parts.add(new EventSender(term.catalog(), keyHolder.masterKeys(), duties).start());
 
       parts.add(
           AlertNotifier.start(
               newTerm.catalog(),
               alerts::current,
-              store.alerts(told -> AlertRules.ofCluster(admin.status().orElseThrow(), told)),
+              store.alerts(
+                  alreadySent -> AlertRules.ofCluster(admin.status().orElseThrow(), alreadySent)),
               channels -> FindingAlerts.of(newTerm.catalog(), channels),
               duties));
       var masters = new ClusterBackupMasters(network.membership(), network.peers());
       parts.add(
           new BackupScheduler(term.catalog(), masters, context.ids(), context.clock())
               .keepRunning(duties));
-      api.lead(admin);
-      parts.add(api::follow);
+      api.startLeaderRoutes(admin);
+      parts.add(api::stopLeaderRoutes);
       return parts::close;
     } catch (RuntimeException e) {
       parts.close();
@@ -286,15 +289,15 @@ final class MasterRole implements AutoCloseable {
         parts.add(
             new NodeController(
                 term, raft.voters()::format, membership, config.lostAfter(), duties));
-    parts.add(holder.shared().lead(term, nodes, procedures));
-    rotation = holder.rotation(term, nodes);
+    parts.add(keyHolder.clusterKeys().serveAsLeader(term, nodes, procedures));
+    rotation = keyHolder.rotation(term, nodes);
     parts.add(() -> rotation = null);
     var repair = new RepairSettings(config.repairAfter(), config.repairBytesPerSecond());
     VolumeController volumes =
         parts.add(
             VolumeController.start(
                 term, nodes, raft.voters(), network.peers(), procedures, repair, duties));
-    volumes.checkKeys(holder.masterKeys());
+    volumes.checkKeys(keyHolder.masterKeys());
     controller = volumes;
     parts.add(() -> controller = null);
     Bytes secret = membership.tokenSecret();
@@ -303,7 +306,7 @@ final class MasterRole implements AutoCloseable {
             term,
             membership,
             volumes,
-            () -> holder.tokenSecret(secret, nodes.keyInUse().number()),
+            () -> keyHolder.tokenSecret(secret, nodes.keyInUse().number()),
             procedures,
             clock));
     parts.add(rewriteChunks(term, volumes, copier));
@@ -316,7 +319,7 @@ final class MasterRole implements AutoCloseable {
         parts.add(
             new BalancerController(
                 term, raft.voters()::format, membership, nodes::partitions, procedures, clock));
-    parts.add(holder.jobKeyServer(term, balancers::requirePrimary));
+    parts.add(keyHolder.jobKeyServer(term, balancers::requirePrimary));
     return new LeaderAdmin(
         term,
         nodes,
@@ -334,7 +337,7 @@ final class MasterRole implements AutoCloseable {
     ChunkRewriter rewriter =
         new ChunkRewriter(
             term.catalog(),
-            holder.content(),
+            keyHolder.content(),
             context.config().cluster().repairBytesPerSecond(),
             volumes::isAnyNodeBusy,
             context.clock(),
@@ -347,15 +350,18 @@ final class MasterRole implements AutoCloseable {
         .start(
             Duty.REWRITES,
             () ->
-                rewriter.step(() -> replacementBarrier.allowed() ? volumes.displaced() : Map.of()));
+                rewriter.step(() ->
+                    replacementBarrier.mayReplaceChunks()
+                        ? volumes.displacedPolicies()
+                        : Map.of()));
   }
 
   private CatalogCopier copier(CountedTerm term, HomeTime time) {
     return new CatalogCopier(
-        new CatalogCopier.Places(raft, term.term().catalog(), holder.content(), context.ids()),
+        new CatalogCopier.Places(raft, term.term().catalog(), keyHolder.content(), context.ids()),
         context.clock(),
         time,
-        () -> term.catalog().changes() + holder.catalog().commandsServed(),
+        () -> term.catalog().changeCount() + keyHolder.catalog().commandsServed(),
         context.home().folder().resolve("catalog.copy"));
   }
 
@@ -370,7 +376,7 @@ final class MasterRole implements AutoCloseable {
     return Optional.ofNullable(controller)
         .flatMap(volumes ->
             Optional.ofNullable(health)
-                .map(store -> store.addTo(volumes.report(current), current)));
+                .map(store -> store.addTo(volumes.reportFailure(current), current)));
   }
 
   /// Reads and verifies this master's tables.

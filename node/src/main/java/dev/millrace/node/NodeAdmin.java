@@ -76,7 +76,7 @@ final class NodeAdmin implements Admin {
   }
 
   /// Sets the address at which the node can be reached.
-  void reachableAt(String address) {
+  void setAddress(String address) {
     this.address = address;
   }
 

@@ -26,6 +26,6 @@ record NodeContext(
 
   CatalogConfig catalog() {
     return CatalogConfig.embedded(home.catalog(), home.node(), clock, ids)
-        .notifying(duties.catalogWakeups()::signal);
+        .withListener(duties.catalogWakeups()::signal);
   }
 }

@@ -128,7 +128,7 @@ final class NodeMaintenance {
 
   private boolean isFull() {
     return parts.disks().usage().disks().stream()
-        .allMatch(disk -> disk.freeBytes() - disk.headRoomBytes() < VolumePlacement.MIN_ROOM_BYTES);
+        .allMatch(disk -> disk.freeBytes() - disk.headRoomBytes() < VolumePlacement.MIN_FREE_BYTES);
   }
 
   /// Starts the background tasks that copy the catalog and delete expired data. In a cluster, the
@@ -180,7 +180,8 @@ final class NodeMaintenance {
 
     var _ = cleanup.step(!expire(catalog, time, config, ids));
     var records = new Records(catalog);
-    var _ = new AuditExpiry(records, Audit.shortLived(records, time, ids), time).step();
+    var _ =
+        new AuditExpiry(records, Audit.shortLived(records, time, ids), time).applyRetentionRule();
   }
 
   /// Runs the final round of maintenance at shutdown, and retries tasks that failed earlier. The
@@ -202,19 +203,19 @@ final class NodeMaintenance {
   /// skipped after a failed erasure, because its success would hide that failure.
   private void finishWrites() {
     try {
-      if (duties.runOnce(Duty.ERASURES, erasures()::step) && parts.time().dailyIsDue()) {
+      if (duties.runOnce(Duty.ERASURES, erasures()::step) && parts.time().isDailyCleanupDue()) {
         duties.runOnce(
             Duty.ERASURES,
             new ShippedFolders(parts.catalog(), parts.content())::storeMissingRecords);
       }
     } finally {
-      parts.catalog().shut();
+      parts.catalog().blockChanges();
     }
   }
 
   private void finishRound(SoleWriter soleWriter, Catalog directCatalog) {
-    boolean daily = parts.time().dailyIsDue();
-    boolean changed = daily || parts.catalog().changes() > 0;
+    boolean daily = parts.time().isDailyCleanupDue();
+    boolean changed = daily || parts.catalog().changeCount() > 0;
     runIf(
         daily,
         Duty.JOB_INDEX,
@@ -227,9 +228,10 @@ final class NodeMaintenance {
             daily,
             Duty.ORPHANS,
             () ->
-                OrphanSweep.atFirstSight(soleWriter, parts.disks(), directCatalog, clock).round());
+                OrphanSweep.withoutGrace(soleWriter, parts.disks(), directCatalog, clock)
+                    .sweepNextRound());
     if (daily && retained && swept) {
-      parts.time().noteDaily();
+      parts.time().recordDailyCleanup();
     }
     runIf(
         changed,

@@ -28,13 +28,13 @@ record NodeNetwork(
         closer.add(
             Membership.open(
                 settings,
-                () -> HomeKeys.existing(context.home(), context.random()),
+                () -> HomeKeys.openExisting(context.home(), context.random()),
                 context.clock()));
     Procedures procedures = new Procedures(membership);
     DataConnections connections =
         closer.add(
             new DataConnections(
-                membership, membership.ownKey(), membership.root(), context.clock()));
+                membership, membership.tlsKey(), membership.root(), context.clock()));
     DataPort port =
         closer.add(
             new DataPort(
@@ -53,9 +53,10 @@ record NodeNetwork(
 
   /// Returns this node's private key with its newest certificate and the chain up to the root.
   ServerKey serverKey() {
-    Credential own = membership.ownKey().newest();
+    Credential credential = membership.tlsKey().newest();
     return new ServerKey(
-        own.key(), Stream.concat(own.chain().stream(), Stream.of(membership.root())).toList());
+        credential.key(),
+        Stream.concat(credential.chain().stream(), Stream.of(membership.root())).toList());
   }
 
   /// Returns this node's roles according to the latest cluster map.

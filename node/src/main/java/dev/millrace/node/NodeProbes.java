@@ -33,14 +33,14 @@ record NodeProbes(
     Home home = context.home();
     Path logs = Objects.requireNonNull(LogSetup.file(home.folder()).getParent());
     var disks = new DiskProbe(List.of(home.cluster(), home.catalog(), logs), context.clock());
-    var line =
+    var link =
         new NetworkLinkProbe(
             network.membership(),
             network.peers(),
             storage.routes()::activeRequestCount,
             TrafficCounter.ofLink(context.listeners().addresses().host())::read,
             context.clock());
-    closer.add(line.serve(network.procedures()));
+    closer.add(link.serve(network.procedures()));
     var fuseRefusal = new AtomicReference<Optional<String>>(Optional.empty());
     closer.add(
         context
@@ -53,11 +53,11 @@ record NodeProbes(
                   // never blocks.
                   fuseRefusal.set(DiskThreads.call(new FuseMountFailure(home)::read));
                 }));
-    closer.add(context.duties().start(Duty.LINE_PROBE, line::step));
+    closer.add(context.duties().start(Duty.LINE_PROBE, link::step));
     return new NodeProbes(
         closer.add(new ConnectionChecks(network.membership(), context.duties())),
         disks,
-        line,
+        link,
         storage,
         fuseRefusal::get);
   }
@@ -65,13 +65,13 @@ record NodeProbes(
   LocalProblems problems() {
     return new LocalProblems(
         connections.unreachable(),
-        disks.addTo(storage.disks().slowDisks()),
-        line.slowLine(),
-        disks.homeHangs(),
+        disks.withProbedSlowDisk(storage.disks().slowDisks()),
+        line.slowLinkBytesPerSecond(),
+        disks.dataDirectoryIsHung(),
         fuseRefusal.get());
   }
 
   WriteLatency latency() {
-    return disks.latency().and(line.latency());
+    return disks.latency().plus(line.latency());
   }
 }

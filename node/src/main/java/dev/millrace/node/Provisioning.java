@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 /// environment variables of `millrace up` request (see [StartVariables]). An invalid value aborts
 /// startup. If the store is full or not yet upgraded, the node starts without the requested item,
 /// because only a running node can fix those conditions.
-record Provisioning(StartVariables wanted, Terminal terminal) {
+record Provisioning(StartVariables requested, Terminal terminal) {
   static Provisioning read(Terminal terminal) {
     return new Provisioning(StartVariables.read(terminal.context().environment()), terminal);
   }
@@ -33,16 +33,21 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
   /// Creates everything that the variables request. Idempotent.
   void apply(FrontendService service) {
     Millrace store = service.as(Caller.HOME);
-    if (!wanted.ignored().isEmpty()) {
+    if (!requested.ignored().isEmpty()) {
       print(
           "Ignored: "
-              + wanted.ignored().stream().map(Text::printable).collect(Collectors.joining(", ")));
+              + requested.ignored().stream()
+                  .map(Text::printable)
+                  .collect(Collectors.joining(", ")));
     }
-    wanted.root().ifPresent(key -> attempt(key.variables(), () -> setRoot(service, key)));
+    requested.root().ifPresent(key -> attempt(key.variables(), () -> setRoot(service, key)));
     var buckets =
-        new DefaultBuckets(store, service.s3(), wanted.inPlaceOfMinio().isPresent(), this::print);
-    wanted.buckets().forEach(it -> attempt("MILLRACE_DEFAULT_BUCKETS", () -> buckets.make(it)));
-    wanted
+        new DefaultBuckets(
+            store, service.s3(), requested.inPlaceOfMinio().isPresent(), this::print);
+    requested
+        .buckets()
+        .forEach(it -> attempt("MILLRACE_DEFAULT_BUCKETS", () -> buckets.createIfMissing(it)));
+    requested
         .inPlaceOfMinio()
         .ifPresent(folder -> {
           var folders = new FolderBuckets(folder, buckets);
@@ -51,7 +56,7 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
           createBucketsForNewFolders.run();
           service.s3FindsBucketsWith(createBucketsForNewFolders);
         });
-    for (SetEventTarget webhook : wanted.webhooks()) {
+    for (SetEventTarget webhook : requested.webhooks()) {
       attempt(
           "MINIO_NOTIFY_WEBHOOK_ENDPOINT",
           () ->
@@ -63,7 +68,7 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
 
   private void setRoot(FrontendService service, StartVariables.RootKey key) {
     if (key.origin() == Origin.ACCESS_KEY
-        && wanted.inPlaceOfMinio().isEmpty()
+        && requested.inPlaceOfMinio().isEmpty()
         && !service.mayBecomeRoot(key.accessKey(), key.secretKey())) {
       print(
           "Ignored: %s, which may be an application's key: set MILLRACE_ROOT_USER and MILLRACE_ROOT_PASSWORD to create an administrator's key"
@@ -121,7 +126,7 @@ record Provisioning(StartVariables wanted, Terminal terminal) {
   }
 
   private void print(String line) {
-    UpService.say(terminal, line);
+    UpService.printLine(terminal, line);
   }
 
   private void attempt(String variables, Runnable step) {

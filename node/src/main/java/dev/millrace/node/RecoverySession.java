@@ -51,7 +51,7 @@ final class RecoverySession implements AutoCloseable {
     SecureRandom random = new SecureRandom();
     IdSource ids = new IdSource(clock, random);
     closer.add(home);
-    home.requireAlone();
+    home.requireStandalone();
     this.home = home;
     this.time = new HomeTime(home, clock);
     this.keptStateNote =
@@ -59,7 +59,7 @@ final class RecoverySession implements AutoCloseable {
                 ? "the replaced catalog is kept (use 'millrace catalog undo' to return to it); "
                 : "")
             + "chunks that aren't in the new catalog are kept for a day";
-    MasterKeys keys = HomeKeys.existing(home, random);
+    MasterKeys keys = HomeKeys.openExisting(home, random);
     Disks disks =
         closer.add(
             new DiskSet(home, ConfigReader.read(home.folder().resolve("millrace.toml")), ids, clock)
@@ -173,7 +173,7 @@ final class RecoverySession implements AutoCloseable {
   }
 
   CatalogReport undo(Optional<String> replaced) {
-    CatalogRollback.Result result = new CatalogRollback(parts, time).putBack(replaced);
+    CatalogRollback.Result result = new CatalogRollback(parts, time).reinstate(replaced);
     afterCatalogReplaced();
     return new CatalogReport(
         List.of(
@@ -192,7 +192,7 @@ final class RecoverySession implements AutoCloseable {
 
   private void afterCatalogReplaced() {
     home.raiseFormat(CatalogFolder.FORMAT);
-    time.noteDaily();
+    time.recordDailyCleanup();
   }
 
   @Override

@@ -28,27 +28,27 @@ final class S3Listener implements AutoCloseable {
   private final ApiListener.Binding binding;
   private final FrontendService service;
   private volatile URI url;
-  private final int usualPort;
-  private final boolean usualPortTaken;
+  private final int defaultPort;
+  private final boolean defaultPortTaken;
 
-  /// @param usualPort the port to try first if `s3.port` is not set
-  /// @param responded called for each response; see [S3Server.Monitoring]
+  /// @param defaultPort the port to try first if `s3.port` is not set
+  /// @param onResponse called for each response; see [S3Server.Monitoring]
   /// @throws MillraceException UNAVAILABLE if `s3.port` is set and can't be bound
   S3Listener(
       ApiListener.Binding binding,
       ServerCertificates certificates,
       FrontendService service,
-      int usualPort,
-      ObjIntConsumer<String> responded) {
+      int defaultPort,
+      ObjIntConsumer<String> onResponse) {
     var check = new AvailabilityCheck(service.as(Caller.HOME), Clock.system());
-    var monitoring = new S3Server.Monitoring(probe -> passesHealthProbe(probe, check), responded);
+    var monitoring = new S3Server.Monitoring(probe -> passesHealthProbe(probe, check), onResponse);
     this.binding = binding;
     this.service = service;
-    this.usualPort = usualPort;
+    this.defaultPort = defaultPort;
     OptionalInt port = binding.web().s3().port();
     S3Server started;
     try {
-      started = start(binding, port.orElse(usualPort), certificates, service, monitoring);
+      started = start(binding, port.orElse(defaultPort), certificates, service, monitoring);
     } catch (MillraceException e) {
       if (port.isPresent()) {
         throw new MillraceException(e.code(), "s3.port: " + e.getMessage(), e);
@@ -56,10 +56,10 @@ final class S3Listener implements AutoCloseable {
       started = start(binding, 0, certificates, service, monitoring);
     }
     this.server = started;
-    this.usualPortTaken = port.isEmpty() && server.port() != usualPort;
+    this.defaultPortTaken = port.isEmpty() && server.port() != defaultPort;
     this.url = binding.web().s3Url(binding.advertised(), server.port());
     service.setS3Endpoint(url);
-    LOG.info("event=s3-up endpoint={} usual-port-taken={}", url, usualPortTaken);
+    LOG.info("event=s3-up endpoint={} usual-port-taken={}", url, defaultPortTaken);
   }
 
   private static S3Server start(
@@ -126,8 +126,8 @@ final class S3Listener implements AutoCloseable {
   String describe() {
     return "S3 is at "
         + url
-        + (usualPortTaken
-            ? ", because port " + usualPort + " is taken; set s3.port to keep one port"
+        + (defaultPortTaken
+            ? ", because port " + defaultPort + " is taken; set s3.port to keep one port"
             : "")
         + "; create an access key with 'millrace users key NAME'";
   }

@@ -55,7 +55,11 @@ final class ServiceAssembly {
     this.downloadCounter = new DownloadCounter(store.catalog(), clock, config.keepResults());
     this.files =
         new LocalFiles(
-            this.store.catalog(), store.content(), store.leases(), ids, downloadCounter::count);
+            this.store.catalog(),
+            store.content(),
+            store.leases(),
+            ids,
+            downloadCounter::countDownload);
   }
 
   /// Returns the file operations, without permission checks. Downloads through them are counted for

@@ -47,8 +47,8 @@ record StorageRole(
             context.config().cluster().cachePercent(),
             disks,
             context.clock());
-    ChunkService localChunks = cache.with(new StorageNode(home.node(), disks));
-    var admission = new DiskAdmission(ChunkRoutes.defaultPool(), disks::diskFor);
+    ChunkService localChunks = cache.wrap(new StorageNode(home.node(), disks));
+    var admission = new DiskAdmission(ChunkRoutes.defaultPool(), disks::requireResponsiveDisk);
     ClusterStorageNodes nodes =
         closer.add(
             new ClusterStorageNodes(

@@ -32,7 +32,8 @@ import java.util.stream.Stream;
 /// Collects the problems and alerts that concern neither disks nor nodes, such as those of backups,
 /// rules and the clock. It is used by a standalone node and by a cluster's leader. Thread-safe.
 ///
-/// @param doubts finds the files that contain unverified output from a suspended volunteer PC
+/// @param unverifiedResults finds the files that contain unverified output from a suspended
+///   volunteer PC
 /// @param duties returns the background task states of all nodes, without blocking
 /// @param peakMillis returns the latest timestamp that any catalog entry has had
 /// @param format returns the version of the stored data format, which determines the enabled
@@ -40,21 +41,21 @@ import java.util.stream.Stream;
 record StoreHealth(
     Catalog catalog,
     MasterKeys keys,
-    UnverifiedResultSearch doubts,
+    UnverifiedResultSearch unverifiedResults,
     Supplier<List<NodeDuties>> duties,
     LongSupplier peakMillis,
     IntSupplier format,
     Clock clock) {
 
   List<Problem> problems() {
-    return Stream.concat(doubts.problems().stream(), otherProblems()).toList();
+    return Stream.concat(unverifiedResults.problems().stream(), otherProblems()).toList();
   }
 
   /// Returns the ledger (the report on missing copies) with this class's problems added.
   ///
   /// @param current whether to wait until the search for unverified volunteer output has finished
   LedgerReport addTo(LedgerReport ledger, boolean current) {
-    LedgerReport report = doubts.addTo(ledger, current);
+    LedgerReport report = unverifiedResults.addTo(ledger, current);
     return new LedgerReport(
         report.redundancy(), Stream.concat(report.problems().stream(), otherProblems()).toList());
   }
@@ -66,7 +67,7 @@ record StoreHealth(
             read(
                 "the clock",
                 () ->
-                    ClockProblems.ofStore(
+                    ClockProblems.ofClockJumps(
                         clock,
                         peakMillis.getAsLong(),
                         format.getAsInt() >= FeatureFormat.RELEASE_05)),
@@ -108,7 +109,8 @@ record StoreHealth(
           Map<String, String> alerts = new TreeMap<>(diskAndNodeAlerts.apply(sentAlerts));
           alerts.putAll(new DutyHealth(duties.get()).alerts(sentAlerts));
           alerts.putAll(new WatcherHealth(new Records(catalog), clock).alerts(sentAlerts));
-          return new BackupHealth(catalog, clock).addTo(doubts.addTo(alerts, sentAlerts));
+          return new BackupHealth(catalog, clock)
+              .addTo(unverifiedResults.addTo(alerts, sentAlerts));
         });
   }
 }

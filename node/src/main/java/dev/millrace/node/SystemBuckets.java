@@ -16,14 +16,14 @@ final class SystemBuckets {
 
   /// Creates any missing system buckets. A store with no buckets at all is new, so its sandbox
   /// policy is initialized first.
-  static void ensure(Catalog catalog, StoragePolicy policy) {
-    Set<BucketName> present =
+  static void createMissing(Catalog catalog, StoragePolicy policy) {
+    Set<BucketName> existing =
         CatalogQuery.ListBuckets.all(catalog::query).map(Bucket::name).collect(Collectors.toSet());
-    if (present.isEmpty()) {
+    if (existing.isEmpty()) {
       new StoredSandboxPolicy(catalog).initialize();
     }
     for (BucketName name : BucketName.SYSTEM) {
-      if (!present.contains(name)) {
+      if (!existing.contains(name)) {
         catalog.execute(new CatalogCommand.CreateBucket(name, policy));
       }
     }

@@ -34,7 +34,7 @@ final class UnfinishedJobs implements ResumeRule {
 
   private final NodeId node;
   private final Path file;
-  private final JobResumeState previousLedger;
+  private final JobResumeState previous;
   private JobResumeState current;
   private JobResumeState written;
 
@@ -43,9 +43,9 @@ final class UnfinishedJobs implements ResumeRule {
   UnfinishedJobs(NodeId node, Path file, Map<String, String> versions) {
     this.node = node;
     this.file = file;
-    this.previousLedger = read(file);
+    this.previous = read(file);
     this.current = new JobResumeState(versions, Map.of());
-    this.written = previousLedger;
+    this.written = previous;
   }
 
   private static JobResumeState read(Path file) {
@@ -67,14 +67,14 @@ final class UnfinishedJobs implements ResumeRule {
           case Program.Executable _ -> ""; // no plug-in has this name
         };
     String version = current.jars().get(name);
-    if (version != null && recordedTasks > 0 && previousLedger.isOtherJar(name, version)) {
+    if (version != null && recordedTasks > 0 && previous.hasJarChanged(name, version)) {
       return Optional.of(
           new Refusal(
               "job %s: the plug-in of '%s' was replaced while the job was running: submit it again"
                   .formatted(job.id(), name),
               Optional.empty()));
     }
-    int crashCount = previousLedger.crashCount(job.id(), recordedTasks);
+    int crashCount = previous.crashCount(job.id(), recordedTasks);
     if (crashCount > MAX_CRASHES) {
       return Optional.of(
           new Refusal(

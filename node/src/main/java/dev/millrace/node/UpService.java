@@ -51,7 +51,7 @@ final class UpService {
                 node.sandbox(),
                 volunteers,
                 Optional::empty)) {
-      node.servedBy(api);
+      node.attachListener(api);
       announce(terminal, node.home(), Optional.of(api));
       stopRequested.await();
     } catch (InterruptedException e) {
@@ -62,12 +62,12 @@ final class UpService {
   /// Tells the person who started the node that it runs, and how to reach it if it is a gateway.
   static void announce(Terminal terminal, Home home, Optional<ApiListener> gateway) {
     String listens = gateway.map(api -> " and listens on " + api.address()).orElse("");
-    say(terminal, "Millrace runs on " + home.folder() + listens);
+    printLine(terminal, "Millrace runs on " + home.folder() + listens);
     gateway.ifPresent(api -> {
-      say(terminal, api.describeHttps());
-      say(terminal, api.describeS3());
-      api.welcomeMessage().ifPresent(line -> say(terminal, line));
-      api.keyReminder().ifPresent(line -> say(terminal, line));
+      printLine(terminal, api.describeHttps());
+      printLine(terminal, api.describeS3());
+      api.welcomeMessage().ifPresent(line -> printLine(terminal, line));
+      api.keyReminder().ifPresent(line -> printLine(terminal, line));
     });
     printLastLine(terminal, home);
   }
@@ -80,10 +80,11 @@ final class UpService {
             .variable(UNIT)
             .map(unit -> "Stop the service with 'sudo systemctl stop " + unit + "'")
             .orElse("Check the node with 'millrace status', and stop it with 'millrace down'");
-    say(terminal, BackgroundNodeStarter.LAST_LINE + LogSetup.file(home.folder()) + ". " + hint);
+    printLine(
+        terminal, BackgroundNodeStarter.LAST_LINE + LogSetup.file(home.folder()) + ". " + hint);
   }
 
-  static void say(Terminal terminal, String line) {
+  static void printLine(Terminal terminal, String line) {
     try {
       terminal.err().write((line + "\n").getBytes(UTF_8));
       terminal.err().flush();

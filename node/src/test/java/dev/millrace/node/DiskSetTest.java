@@ -74,15 +74,15 @@ final class DiskSetTest {
     try (Home home = Home.open(folder.resolve("home"), ids).orElseThrow()) {
       DiskSet set = disksOf(home);
       try (Disks disks = set.open(true)) {
-        disks.enter(volume, new VolumeEpoch(1, true));
+        disks.advanceEpoch(volume, new VolumeEpoch(1, true));
         chunks.subList(0, 2).forEach(chunk -> disks.append(SampleChunks.of(chunk, 100), 1));
         set.add(disks, folder.resolve("second").toString());
       }
       Files.move(home.firstDisk(), folder.resolve("unmounted"));
       try (Disks disks = set.open(false)) {
-        disks.enter(volume, new VolumeEpoch(2, true));
+        disks.advanceEpoch(volume, new VolumeEpoch(2, true));
         chunks.subList(1, 3).forEach(chunk -> disks.append(SampleChunks.of(chunk, 100), 2));
-        disks.enter(volume, new VolumeEpoch(2, false));
+        disks.advanceEpoch(volume, new VolumeEpoch(2, false));
         Files.move(folder.resolve("unmounted"), home.firstDisk());
         assertThatThrownBy(() -> set.add(disks, home.firstDisk().toString()))
             .hasMessageContaining("restart the node");
@@ -133,15 +133,15 @@ final class DiskSetTest {
     var chunk = SampleChunks.of(new ChunkId(1, 1), 100_000);
     DiskSet set = disksOf(home);
     try (Disks disks = set.open(true)) {
-      disks.enter(volume, new VolumeEpoch(1, true));
+      disks.advanceEpoch(volume, new VolumeEpoch(1, true));
       disks.append(chunk, 1);
       set.add(disks, folder.resolve("second").toString());
     }
     Files.move(home.firstDisk(), folder.resolve("unmounted"));
     try (Disks disks = set.open(false)) {
-      disks.enter(volume, new VolumeEpoch(2, true));
+      disks.advanceEpoch(volume, new VolumeEpoch(2, true));
       disks.append(chunk, 2);
-      disks.enter(volume, new VolumeEpoch(2, false));
+      disks.advanceEpoch(volume, new VolumeEpoch(2, false));
     }
     Files.move(folder.resolve("unmounted"), home.firstDisk());
     for (Path disk : damaged) {

@@ -56,7 +56,7 @@ final class HomeOpenerTest {
   }
 
   private FutureTask<Found> waiter() {
-    FutureTask<Found> waiter = new FutureTask<>(() -> HomeOpener.enter(folder, patient));
+    FutureTask<Found> waiter = new FutureTask<>(() -> HomeOpener.openOrFindNode(folder, patient));
     Thread.ofVirtual().start(waiter);
     return waiter;
   }
@@ -93,7 +93,7 @@ final class HomeOpenerTest {
     RunningNode elsewhere = new RunningNode(Integer.MAX_VALUE, NODE.address(), Optional.empty());
     try (Home home = open()) {
       elsewhere.publish(home);
-      assertThat(HomeOpener.enter(folder, LockTimeout.none()))
+      assertThat(HomeOpener.openOrFindNode(folder, LockTimeout.none()))
           .isEqualTo(new Found.Running(elsewhere));
     }
   }
@@ -125,14 +125,14 @@ final class HomeOpenerTest {
   @Test
   void whoDoesNotWaitIsRefusedAndWhoIsStoppedStops() {
     try (Home _ = open()) {
-      assertThatThrownBy(() -> HomeOpener.enter(folder, LockTimeout.none()))
+      assertThatThrownBy(() -> HomeOpener.openOrFindNode(folder, LockTimeout.none()))
           .hasMessageContaining(": wait for it (--wait)");
       assertThatThrownBy(() ->
-              HomeOpener.enter(
+              HomeOpener.openOrFindNode(
                   folder, new LockTimeout(Duration.ofMillis(1), _ -> {}, new StopSignal())))
           .hasMessageContaining("longer with --wait");
       stop.request();
-      assertThatThrownBy(() -> HomeOpener.enter(folder, patient))
+      assertThatThrownBy(() -> HomeOpener.openOrFindNode(folder, patient))
           .isInstanceOfSatisfying(
               MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CANCELLED));
     }

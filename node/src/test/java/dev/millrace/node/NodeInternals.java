@@ -44,7 +44,8 @@ public final class NodeInternals {
   }
 
   public static RecoveryParts recoveryParts(Home home, Disks disks, Clock clock) {
-    return RecoverySession.parts(home, disks, HomeKeys.existing(home, new SecureRandom()), clock);
+    return RecoverySession.parts(
+        home, disks, HomeKeys.openExisting(home, new SecureRandom()), clock);
   }
 
   public static AlertNotifier.Outbox findingAlerts(Catalog catalog, List<AlertChannel> channels) {
@@ -73,6 +74,6 @@ public final class NodeInternals {
   }
 
   public static void listensAt(EmbeddedNode node, URI address, URI forPeople) {
-    node.listensAt(address, () -> forPeople);
+    node.setApiAddress(address, () -> forPeople);
   }
 }

@@ -103,7 +103,7 @@ final class TakeoverTest {
   @BeforeEach
   void start() {
     own = closer.add(EmbeddedNode.open(folder.resolve("home")));
-    SystemBuckets.ensure(catalog, StoragePolicy.AUTO);
+    SystemBuckets.createMissing(catalog, StoragePolicy.AUTO);
     catalog.withBucket(BUCKET.value(), StoragePolicy.AUTO);
 
     controller =

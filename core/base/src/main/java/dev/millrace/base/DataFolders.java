@@ -31,7 +31,7 @@ public final class DataFolders {
           new Marker("identity", "millrace-catalog ", "catalog"),
           new Marker("local/1/home", "millrace home ", "home"));
 
-  private final LruMap<Path, Optional<Found>> known = new LruMap<>(CACHED_FOLDERS);
+  private final LruMap<Path, Optional<Found>> cache = new LruMap<>(CACHED_FOLDERS);
 
   /// A data folder that was found.
   ///
@@ -75,7 +75,7 @@ public final class DataFolders {
   /// symbolic links. The path need not exist.
   public Optional<Found> findEnclosing(Path path) {
     Path absolute = path.toAbsolutePath();
-    return findInAncestors(real(absolute)).or(() -> findInAncestors(absolute.normalize()));
+    return findInAncestors(resolveLinks(absolute)).or(() -> findInAncestors(absolute.normalize()));
   }
 
   private Optional<Found> findInAncestors(Path path) {
@@ -89,17 +89,17 @@ public final class DataFolders {
   }
 
   private Optional<Found> cachedAt(Path folder) {
-    return known
+    return cache
         .get(folder)
         .orElseGet(() -> {
           Optional<Found> found = at(folder);
-          known.put(folder, found);
+          cache.put(folder, found);
           return found;
         });
   }
 
   /// Resolves the symbolic links in the existing part of an absolute path.
-  private static Path real(Path path) {
+  private static Path resolveLinks(Path path) {
     try {
       return path.toRealPath();
     } catch (IOException e) {
@@ -107,10 +107,10 @@ public final class DataFolders {
       if (parent == null) {
         return path;
       }
-      Path named = real(parent).resolve(path.getFileName()).normalize();
+      Path resolved = resolveLinks(parent).resolve(path.getFileName()).normalize();
       // Resolve the result again. In a path such as `missing/../link`, the normalized form may
       // exist and contain a link.
-      return named.equals(path) || !Files.exists(named) ? named : real(named);
+      return resolved.equals(path) || !Files.exists(resolved) ? resolved : resolveLinks(resolved);
     }
   }
 }

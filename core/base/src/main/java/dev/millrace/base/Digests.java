@@ -12,15 +12,15 @@ public final class Digests {
   private Digests() {}
 
   public static MessageDigest md5() {
-    return named("MD5");
+    return forAlgorithm("MD5");
   }
 
   public static MessageDigest sha256() {
-    return named("SHA-256");
+    return forAlgorithm("SHA-256");
   }
 
   /// Returns the digest that has this name in the JDK, such as `SHA-1`.
-  public static MessageDigest named(String algorithm) {
+  public static MessageDigest forAlgorithm(String algorithm) {
     try {
       return MessageDigest.getInstance(algorithm);
     } catch (NoSuchAlgorithmException e) {

@@ -23,8 +23,9 @@ record LoadFactor(double runnable, long realNanos, long pacedNanos) {
   }
 
   /// Returns the state after another sample.
-  LoadFactor after(long nowNanos, double sample) {
-    return new LoadFactor(runnable + WEIGHT * (sample - runnable), nowNanos, paced(nowNanos));
+  LoadFactor withSample(long nowNanos, double sample) {
+    return new LoadFactor(
+        runnable + WEIGHT * (sample - runnable), nowNanos, pacedNanosAt(nowNanos));
   }
 
   /// The factor by which time-outs grow. It is 1 on a machine that is not overloaded.
@@ -38,7 +39,7 @@ record LoadFactor(double runnable, long realNanos, long pacedNanos) {
         : Duration.ofNanos((long) (time.toNanos() * slowdown()));
   }
 
-  long paced(long nowNanos) {
+  long pacedNanosAt(long nowNanos) {
     return pacedNanos + (long) ((nowNanos - realNanos) / slowdown());
   }
 }

@@ -34,7 +34,7 @@ public final class MachineLoad {
     double processors = processors();
     while (processors > 0) {
       loadFactor =
-          loadFactor.after(System.nanoTime(), runnable(read("/proc/loadavg")) / processors);
+          loadFactor.withSample(System.nanoTime(), runnable(read("/proc/loadavg")) / processors);
       // house: a background task would need the clock, which depends on this loop
       Waits.uninterrupted(() -> Thread.sleep(SAMPLE_INTERVAL));
     }

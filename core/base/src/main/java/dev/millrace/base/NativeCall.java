@@ -23,12 +23,12 @@ final class NativeCall {
   }
 
   /// Calls a function that returns a 32-bit integer. Each argument is an `Integer` or a pointer.
-  static int forInt(SymbolLookup library, String name, Object... arguments) {
+  static int callForInt(SymbolLookup library, String name, Object... arguments) {
     return (int) call(library, name, JAVA_INT, arguments);
   }
 
   /// Calls a function that returns a pointer.
-  static MemorySegment forPointer(SymbolLookup library, String name, Object... arguments) {
+  static MemorySegment callForPointer(SymbolLookup library, String name, Object... arguments) {
     return unbounded((MemorySegment) call(library, name, ADDRESS, arguments));
   }
 

@@ -14,17 +14,18 @@ public final class PrivateFile {
 
   /// Durably replaces or creates the file. Only one thread at a time may replace a given file.
   public static void replace(Path file, byte[] content) throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    Files.deleteIfExists(fresh);
-    try (FileChannel channel = Platform.of(fresh).createPrivateFile(fresh)) {
+    Path temporary = file.resolveSibling(file.getFileName() + ".new");
+    Files.deleteIfExists(temporary);
+    try (FileChannel channel = Platform.of(temporary).createPrivateFile(temporary)) {
       ByteBuffer bytes = ByteBuffer.wrap(content);
       while (bytes.hasRemaining()) {
         channel.write(bytes);
       }
       channel.force(true);
     }
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    syncName(file);
+    Files.move(
+        temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    syncParentFolder(file);
   }
 
   /// Whether a folder's file system gives other users access to a file that was created as
@@ -45,7 +46,7 @@ public final class PrivateFile {
   }
 
   /// Syncs the parent folder, so that the directory entry of a file or folder is durable.
-  public static void syncName(Path path) throws IOException {
+  public static void syncParentFolder(Path path) throws IOException {
     Platform.of(path).syncFolder(path.toAbsolutePath().resolveSibling("."));
   }
 }

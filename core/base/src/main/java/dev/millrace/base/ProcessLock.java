@@ -37,7 +37,7 @@ public final class ProcessLock implements Closeable {
   /// Tries to take the lock without waiting, and creates the file if it is missing.
   ///
   /// @return empty if this or another process holds the lock
-  public static Optional<ProcessLock> take(Path file) throws IOException {
+  public static Optional<ProcessLock> tryAcquire(Path file) throws IOException {
     return open(file, FileChannel::tryLock);
   }
 

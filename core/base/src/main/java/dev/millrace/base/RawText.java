@@ -35,7 +35,7 @@ public final class RawText {
 
   /// Returns the original bytes from which `text` was decoded.
   public static byte[] bytes(String text) {
-    if (!isIn(text)) {
+    if (!hasInvalidUtf8(text)) {
       return text.getBytes(UTF_8);
     }
     ByteArrayOutputStream out = new ByteArrayOutputStream(text.length());
@@ -52,7 +52,7 @@ public final class RawText {
   }
 
   /// Whether `text` contains an escaped byte that wasn't valid UTF-8.
-  public static boolean isIn(String text) {
+  public static boolean hasInvalidUtf8(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (isEscapedByte(text, i)) {
         return true;
@@ -62,8 +62,8 @@ public final class RawText {
   }
 
   /// Returns the text for display, with invalid bytes written as `\xNN`.
-  public static String shown(String text) {
-    if (!isIn(text)) {
+  public static String forDisplay(String text) {
+    if (!hasInvalidUtf8(text)) {
       return text;
     }
     StringBuilder out = new StringBuilder(text.length() + 8);

@@ -11,9 +11,9 @@ public record Slots(int processors, long heapBytes) {
   /// The heap per slot, unless a setting asks for more slots.
   private static final long DEFAULT_HEAP_BYTES_PER_SLOT = 112 * ByteUnits.MIB;
 
-  private static final long MIN_HEAP_BYTES = 56 * ByteUnits.MIB;
+  private static final long MIN_HEAP_BYTES_PER_SLOT = 56 * ByteUnits.MIB;
 
-  /// The `-Xmx` per slot, in MiB, that leaves [#MIN_HEAP_BYTES] for objects.
+  /// The `-Xmx` per slot, in MiB, that leaves [#MIN_HEAP_BYTES_PER_SLOT] for objects.
   private static final int MIN_LIMIT_MIB = 64;
 
   /// The heap is always assumed to fit this many slots, because even the smallest heap that the
@@ -33,13 +33,13 @@ public record Slots(int processors, long heapBytes) {
   /// The number of slots for a value of `compute.slots`, where 0 stands for [#defaultCount].
   ///
   /// @throws MillraceException CONFIGURATION when the heap is too small for this many
-  public int configured(int setting) {
-    int most = slotsFittingInHeap(MIN_HEAP_BYTES);
-    if (setting > most) {
+  public int countFor(int setting) {
+    int maxSlots = slotsFittingInHeap(MIN_HEAP_BYTES_PER_SLOT);
+    if (setting > maxSlots) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,
           "compute.slots = %s: a heap of %s only supports %s slots: lower the setting, or add -Xmx%sm to MILLRACE_JAVA_OPTS"
-              .formatted(setting, ByteUnits.format(heapBytes), most, setting * MIN_LIMIT_MIB));
+              .formatted(setting, ByteUnits.format(heapBytes), maxSlots, setting * MIN_LIMIT_MIB));
     }
     return setting == 0 ? defaultCount() : setting;
   }

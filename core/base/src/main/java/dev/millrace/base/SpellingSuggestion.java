@@ -21,7 +21,7 @@ public final class SpellingSuggestion {
   /// Returns the closest word, if its distance is small enough: 1 for input of up to four letters,
   /// and otherwise a third of the length but at least 2. Failing that, returns the first word that
   /// starts with `typed`, or that `typed` starts with.
-  public static Optional<String> of(String typed, Collection<String> words) {
+  public static Optional<String> closest(String typed, Collection<String> words) {
     if (typed.isEmpty() || typed.length() > LONGEST_WORD) {
       return Optional.empty();
     }
@@ -44,19 +44,19 @@ public final class SpellingSuggestion {
     }
     return best.isPresent()
         ? best
-        : words.stream().filter(word -> begins(typedLowerCase, lower(word))).findFirst();
+        : words.stream().filter(word -> isPrefixMatch(typedLowerCase, lower(word))).findFirst();
   }
 
   /// Returns `: did you mean 'X'?`, or an empty string if there is no suggestion.
   public static String suggestion(String typed, Collection<String> words) {
-    return of(typed, words).map(word -> ": did you mean '" + word + "'?").orElse("");
+    return closest(typed, words).map(word -> ": did you mean '" + word + "'?").orElse("");
   }
 
   private static String lower(String word) {
     return word.toLowerCase(Locale.ROOT);
   }
 
-  private static boolean begins(String typed, String word) {
+  private static boolean isPrefixMatch(String typed, String word) {
     return word.startsWith(typed) || (word.length() >= MIN_PREFIX_LENGTH && typed.startsWith(word));
   }
 

@@ -15,7 +15,9 @@ enum SystemClock implements Clock {
 
   @Override
   public long nanoTime() {
-    return this == PACED ? MachineLoad.loadFactor().paced(System.nanoTime()) : System.nanoTime();
+    return this == PACED
+        ? MachineLoad.loadFactor().pacedNanosAt(System.nanoTime())
+        : System.nanoTime();
   }
 
   @Override

@@ -28,7 +28,7 @@ public final class Text {
 
   /// Makes a text safe for one line of a terminal or log, and cuts it at `limit` characters.
   public static String printable(String raw, int limit) {
-    String text = RawText.shown(raw);
+    String text = RawText.forDisplay(raw);
     StringBuilder out = new StringBuilder(Math.min(text.length(), limit));
     for (int i = 0; i < text.length(); i++) {
       if (out.length() >= limit) {

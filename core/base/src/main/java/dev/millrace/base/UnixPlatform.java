@@ -80,7 +80,7 @@ final class UnixPlatform implements Platform {
 
   @Override
   public CpuUsage cpuUsage() {
-    return line("stat", "cpu ")
+    return procLineFields("stat", "cpu ")
         .map(words -> BUSY_COLUMNS.stream().mapToLong(i -> Long.parseLong(words[i])).sum())
         .map(ticks -> new CpuUsage(CpuUsage.ofProcess(), ticks * TICK_NANOS))
         .orElseGet(this::sampledCpuUsage);
@@ -102,7 +102,7 @@ final class UnixPlatform implements Platform {
 
   @Override
   public long residentBytes() {
-    return line("self/status", "VmRSS:")
+    return procLineFields("self/status", "VmRSS:")
         .map(words -> Long.parseLong(words[1]) * ByteUnits.KIB)
         .orElseGet(UnixPlatform::residentWithoutProc);
   }
@@ -116,7 +116,7 @@ final class UnixPlatform implements Platform {
       MemorySegment usage = arena.allocate(RUSAGE_BYTES, Long.BYTES);
       int pid = (int) ProcessHandle.current().pid();
       if (system.find("proc_pid_rusage").isPresent()
-          && NativeCall.forInt(system, "proc_pid_rusage", pid, 0, usage) == 0) {
+          && NativeCall.callForInt(system, "proc_pid_rusage", pid, 0, usage) == 0) {
         return usage.get(JAVA_LONG, RESIDENT_OFFSET);
       }
     }
@@ -125,7 +125,7 @@ final class UnixPlatform implements Platform {
         + memory.getNonHeapMemoryUsage().getCommitted();
   }
 
-  private Optional<String[]> line(String file, String beginning) {
+  private Optional<String[]> procLineFields(String file, String beginning) {
     try (Stream<String> lines = Files.lines(proc.resolve(file))) {
       return lines
           .filter(line -> line.startsWith(beginning))

@@ -27,10 +27,10 @@ public record Uptime(String origin, long millis) {
   }
 
   static Optional<Uptime> ofMachine() {
-    Reading known = last;
-    long ageMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - known.atNanos());
+    Reading cached = last;
+    long ageMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - cached.atNanos());
     if (ageMillis >= 0 && ageMillis < FRESH_MILLIS) {
-      return known.uptime().map(it -> new Uptime(it.origin, it.millis + ageMillis));
+      return cached.uptime().map(it -> new Uptime(it.origin, it.millis + ageMillis));
     }
     last = new Reading(read(), System.nanoTime());
     return last.uptime();

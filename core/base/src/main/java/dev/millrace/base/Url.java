@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 public record Url(String scheme, String host, int port, String rest) {
   private static final Map<String, Integer> DEFAULT_PORTS =
       Map.of("http", 80, "https", 443, "ldap", 389, "ldaps", 636);
-  private static final int LAST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
 
   /// The groups are the scheme, an IPv6 address without its brackets, any other host, the port, and
   /// the rest.
@@ -54,7 +54,7 @@ public record Url(String scheme, String host, int port, String rest) {
     boolean valid =
         scheme.matches(plainScheme + "s?")
             && url.port > 0
-            && url.port <= LAST_PORT
+            && url.port <= MAX_PORT
             && (isNotIpv6 ? !url.host.contains("..") : url.hasStandardHost());
     return valid ? Optional.of(url) : Optional.empty();
   }
@@ -108,7 +108,7 @@ public record Url(String scheme, String host, int port, String rest) {
   }
 
   /// Resolves the host name, and returns a copy that has the IP address instead.
-  public Url byAddress() throws UnknownHostException {
+  public Url withResolvedAddress() throws UnknownHostException {
     return new Url(scheme, InetAddress.getByName(host).getHostAddress(), port, rest);
   }
 

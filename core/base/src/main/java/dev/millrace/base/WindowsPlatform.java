@@ -55,7 +55,7 @@ final class WindowsPlatform implements Platform {
     static final SymbolLookup LIBRARY = NativeCall.library("kernel32");
 
     static int call(String name, Object... arguments) {
-      return NativeCall.forInt(LIBRARY, name, arguments);
+      return NativeCall.callForInt(LIBRARY, name, arguments);
     }
   }
 
@@ -135,9 +135,10 @@ final class WindowsPlatform implements Platform {
   public String[] originalArguments(Class<?> main, String[] received) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment count = arena.allocate(JAVA_INT);
-      MemorySegment line = NativeCall.forPointer(Kernel32.LIBRARY, "GetCommandLineW");
+      MemorySegment line = NativeCall.callForPointer(Kernel32.LIBRARY, "GetCommandLineW");
       MemorySegment pointers =
-          NativeCall.forPointer(NativeCall.library("shell32"), "CommandLineToArgvW", line, count);
+          NativeCall.callForPointer(
+              NativeCall.library("shell32"), "CommandLineToArgvW", line, count);
       List<String> words =
           IntStream.range(0, count.get(JAVA_INT, 0))
               .mapToObj(

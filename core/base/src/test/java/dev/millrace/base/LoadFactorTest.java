@@ -13,12 +13,12 @@ final class LoadFactorTest {
 
   /// Lets seconds pass with four samples each, and returns how far the paced time has advanced.
   private Duration run(int seconds, double runnable) {
-    long before = loadFactor.paced(now);
+    long before = loadFactor.pacedNanosAt(now);
     for (int i = 0; i < 4 * seconds; i++) {
       now += SECOND.toNanos() / 4;
-      loadFactor = loadFactor.after(now, runnable);
+      loadFactor = loadFactor.withSample(now, runnable);
     }
-    return Duration.ofNanos(loadFactor.paced(now) - before);
+    return Duration.ofNanos(loadFactor.pacedNanosAt(now) - before);
   }
 
   @Test

@@ -16,20 +16,20 @@ final class ProcessLockTest {
   @Test
   void oneHolderAtATime() throws Exception {
     Path file = temp.resolve("lock");
-    try (ProcessLock _ = ProcessLock.take(file).orElseThrow()) {
-      assertThat(ProcessLock.take(file)).isEmpty();
-      assertThat(ProcessLock.take(temp.resolve("x/../lock"))).isEmpty();
+    try (ProcessLock _ = ProcessLock.tryAcquire(file).orElseThrow()) {
+      assertThat(ProcessLock.tryAcquire(file)).isEmpty();
+      assertThat(ProcessLock.tryAcquire(temp.resolve("x/../lock"))).isEmpty();
     }
-    assertThat(ProcessLock.take(file)).hasValueSatisfying(ProcessLockTest::close);
+    assertThat(ProcessLock.tryAcquire(file)).hasValueSatisfying(ProcessLockTest::close);
   }
 
   @Test
   void aRefusedSecondHolderLeavesTheKernelsLockInPlace() throws Exception {
     Path file = temp.resolve("lock");
     String inode;
-    try (ProcessLock _ = ProcessLock.take(file).orElseThrow()) {
+    try (ProcessLock _ = ProcessLock.tryAcquire(file).orElseThrow()) {
       inode = ":" + Files.getAttribute(file, "unix:ino");
-      assertThat(ProcessLock.take(file)).isEmpty();
+      assertThat(ProcessLock.tryAcquire(file)).isEmpty();
       assertThat(Files.readString(Path.of("/proc/locks"))).contains(inode + " ");
     }
     assertThat(Files.readString(Path.of("/proc/locks"))).doesNotContain(inode + " ");
@@ -47,7 +47,7 @@ final class ProcessLockTest {
                   waiting.countDown();
                   return true;
                 }));
-    try (ProcessLock _ = ProcessLock.take(file).orElseThrow()) {
+    try (ProcessLock _ = ProcessLock.tryAcquire(file).orElseThrow()) {
       Thread.ofVirtual().start(waiter);
       waiting.await();
       assertThat(waiter.isDone()).isFalse();
@@ -58,11 +58,11 @@ final class ProcessLockTest {
   @Test
   void aWaiterThatGivesUpHasNothingAndKeepsNothing() throws Exception {
     Path file = temp.resolve("lock");
-    try (ProcessLock _ = ProcessLock.take(file).orElseThrow()) {
+    try (ProcessLock _ = ProcessLock.tryAcquire(file).orElseThrow()) {
       int[] asked = {0};
       assertThat(ProcessLock.await(file, () -> asked[0]++ < 3)).isEmpty();
     }
-    ProcessLock.take(file).orElseThrow().close();
+    ProcessLock.tryAcquire(file).orElseThrow().close();
   }
 
   private static void close(ProcessLock lock) {

@@ -11,8 +11,8 @@ final class RawTextTest {
   void utf8IsItself() {
     String text = "a\u00fc\u65e5\ud83d\ude00\ufffd";
     assertThat(RawText.of(text.getBytes(UTF_8))).isEqualTo(text);
-    assertThat(RawText.isIn(text)).isFalse();
-    assertThat(RawText.shown(text)).isEqualTo(text);
+    assertThat(RawText.hasInvalidUtf8(text)).isFalse();
+    assertThat(RawText.forDisplay(text)).isEqualTo(text);
   }
 
   @Test
@@ -20,8 +20,8 @@ final class RawTextTest {
     String one = RawText.of(new byte[] {'k', (byte) 0xff});
     String other = RawText.of(new byte[] {'k', (byte) 0xfe});
     assertThat(one).isNotEqualTo(other);
-    assertThat(RawText.isIn(one)).isTrue();
-    assertThat(RawText.shown(one + "/" + other)).isEqualTo("k\\xff/k\\xfe");
+    assertThat(RawText.hasInvalidUtf8(one)).isTrue();
+    assertThat(RawText.forDisplay(one + "/" + other)).isEqualTo("k\\xff/k\\xfe");
     assertThat(Text.printable(one)).isEqualTo("k\\xff");
   }
 

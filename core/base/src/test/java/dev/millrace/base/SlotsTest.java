@@ -19,15 +19,15 @@ final class SlotsTest {
     "256, 29098, 256"
   })
   void thereIsOneForEachProcessorThatTheHeapSuffices(int processors, long heapMib, int slots) {
-    assertThat(new Slots(processors, heapMib * ByteUnits.MIB).configured(0)).isEqualTo(slots);
+    assertThat(new Slots(processors, heapMib * ByteUnits.MIB).countFor(0)).isEqualTo(slots);
   }
 
   @Test
   void aSettingThatCannotFitIsRefused() {
     Slots slots = new Slots(2, 247 * ByteUnits.MIB);
-    assertThat(slots.configured(1)).isEqualTo(1);
-    assertThat(slots.configured(4)).isEqualTo(4);
-    assertThatThrownBy(() -> slots.configured(5))
+    assertThat(slots.countFor(1)).isEqualTo(1);
+    assertThat(slots.countFor(4)).isEqualTo(4);
+    assertThatThrownBy(() -> slots.countFor(5))
         .hasMessage(
             "compute.slots = 5: a heap of 247 MiB only supports 4 slots: lower the setting, or add -Xmx320m to MILLRACE_JAVA_OPTS");
   }

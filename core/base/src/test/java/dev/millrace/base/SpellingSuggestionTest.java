@@ -11,28 +11,28 @@ class SpellingSuggestionTest {
 
   @Test
   void findsWordsWithAFewLettersWrong() {
-    assertThat(SpellingSuggestion.of("pot", WORDS)).contains("put");
-    assertThat(SpellingSuggestion.of("cuont", WORDS)).contains("count");
-    assertThat(SpellingSuggestion.of("COUNT", WORDS)).contains("count");
-    assertThat(SpellingSuggestion.of("compres", WORDS)).contains("compress");
-    assertThat(SpellingSuggestion.of("decomprss", WORDS)).contains("decompress");
+    assertThat(SpellingSuggestion.closest("pot", WORDS)).contains("put");
+    assertThat(SpellingSuggestion.closest("cuont", WORDS)).contains("count");
+    assertThat(SpellingSuggestion.closest("COUNT", WORDS)).contains("count");
+    assertThat(SpellingSuggestion.closest("compres", WORDS)).contains("compress");
+    assertThat(SpellingSuggestion.closest("decomprss", WORDS)).contains("decompress");
   }
 
   @Test
   void findsWordsOfWhichOnlyABeginningWasTyped() {
-    assertThat(SpellingSuggestion.of("check", WORDS)).contains("checksum");
-    assertThat(SpellingSuggestion.of("counting", WORDS)).contains("count");
+    assertThat(SpellingSuggestion.closest("check", WORDS)).contains("checksum");
+    assertThat(SpellingSuggestion.closest("counting", WORDS)).contains("count");
   }
 
   @Test
   void findsNothingWhereNothingIsNear() {
-    assertThat(SpellingSuggestion.of("", WORDS)).isEmpty();
-    assertThat(SpellingSuggestion.of("xyz", WORDS)).isEmpty();
-    assertThat(SpellingSuggestion.of("nosuch", WORDS)).isEmpty();
-    assertThat(SpellingSuggestion.of("fish", List.of("bash"))).isEmpty();
-    assertThat(SpellingSuggestion.of("xxxx", List.of("ab"))).isEmpty();
-    assertThat(SpellingSuggestion.of("x".repeat(100_000), WORDS)).isEmpty();
-    assertThat(SpellingSuggestion.of("count", List.of("c".repeat(100_000)))).isEmpty();
+    assertThat(SpellingSuggestion.closest("", WORDS)).isEmpty();
+    assertThat(SpellingSuggestion.closest("xyz", WORDS)).isEmpty();
+    assertThat(SpellingSuggestion.closest("nosuch", WORDS)).isEmpty();
+    assertThat(SpellingSuggestion.closest("fish", List.of("bash"))).isEmpty();
+    assertThat(SpellingSuggestion.closest("xxxx", List.of("ab"))).isEmpty();
+    assertThat(SpellingSuggestion.closest("x".repeat(100_000), WORDS)).isEmpty();
+    assertThat(SpellingSuggestion.closest("count", List.of("c".repeat(100_000)))).isEmpty();
   }
 
   @Test

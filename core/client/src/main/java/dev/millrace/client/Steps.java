@@ -152,7 +152,7 @@ public final class Steps {
         return false;
       }
       RunningTask task = running.getLast();
-      startOver(task.id());
+      restartIfNewAttempt(task.id());
       TaskLog log = task.log();
       missedLiveOutput = log.offset() > position;
       if (missedLiveOutput || log.end() <= position) {
@@ -175,7 +175,7 @@ public final class Steps {
 
     /// Restarts the copy from the beginning if `current` is a different attempt from the one copied
     /// so far.
-    private void startOver(AttemptId current) {
+    private void restartIfNewAttempt(AttemptId current) {
       if (!attempt.equals(Optional.of(current))) {
         attempt = Optional.of(current);
         position = 0;
@@ -187,7 +187,7 @@ public final class Steps {
         JobHistory.whole(from -> jobs.pieces(job, from)).attempts().stream()
             .filter(one -> one.outcome() == TaskAttempt.Outcome.FINISHED)
             .reduce((_, last) -> last)
-            .ifPresent(last -> startOver(last.id()));
+            .ifPresent(last -> restartIfNewAttempt(last.id()));
       }
       if (position < sizeBytes) {
         files.get(file, position == 0 ? ByteRange.whole() : new ByteRange.From(position), sink);

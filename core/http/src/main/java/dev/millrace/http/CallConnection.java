@@ -58,7 +58,7 @@ final class CallConnection extends AbstractConnection {
         String name = readUntil(' ');
         unreadBytes = Integer.parseInt(readUntil('\n'));
         InputStream body = new RequestBody(new RemainingCallInput(), limits);
-        if (runner.begin(false)) {
+        if (runner.tryBegin(false)) {
           try {
             send(response(name, body), body);
           } finally {

@@ -27,7 +27,7 @@ final class Cookies {
   }
 
   /// The value of a `Set-Cookie` header.
-  static String header(String name, String value, Optional<Duration> life, boolean secure) {
+  static String header(String name, String value, Optional<Duration> lifetime, boolean secure) {
     Check.that(name.matches("[\\w.-]+"), "cookie name %s", name);
     Check.that(value.matches("[!-~&&[^\",;\\\\]]*"), "a character in the cookie %s", name);
     return fullName(name, secure)
@@ -35,7 +35,7 @@ final class Cookies {
         + value
         + "; Path=/; HttpOnly; SameSite=Lax"
         + (secure ? "; Secure" : "")
-        + life.map(time -> "; Max-Age=" + time.toSeconds()).orElse("");
+        + lifetime.map(time -> "; Max-Age=" + time.toSeconds()).orElse("");
   }
 
   private static String fullName(String name, boolean secure) {

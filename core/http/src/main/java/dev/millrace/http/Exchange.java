@@ -37,8 +37,8 @@ public interface Exchange {
   /// applies to all paths, and is HttpOnly, SameSite=Lax, and Secure under HTTPS.
   ///
   /// @param value printable ASCII without space, quote, comma, semicolon and backslash
-  /// @param life the cookie's lifetime, or empty to keep it until the browser closes
-  void setCookie(String name, String value, Optional<Duration> life);
+  /// @param lifetime the cookie's lifetime, or empty to keep it until the browser closes
+  void setCookie(String name, String value, Optional<Duration> lifetime);
 
   /// Makes the response delete a cookie.
   default void clearCookie(String name) {

@@ -86,7 +86,7 @@ final class JettyExchange implements Exchange {
   }
 
   /// Whether the connection comes from another machine, regardless of any proxy headers.
-  boolean remote() {
+  boolean isFromOtherMachine() {
     return Listener.isRemote(request.getConnectionMetaData().getRemoteSocketAddress());
   }
 
@@ -125,8 +125,8 @@ final class JettyExchange implements Exchange {
   }
 
   @Override
-  public void setCookie(String name, String value, Optional<Duration> life) {
-    newCookies.put(name, Cookies.header(name, value, life, secure()));
+  public void setCookie(String name, String value, Optional<Duration> lifetime) {
+    newCookies.put(name, Cookies.header(name, value, lifetime, secure()));
   }
 
   @Override

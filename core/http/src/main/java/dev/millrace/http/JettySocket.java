@@ -124,9 +124,9 @@ final class JettySocket implements FrameHandler, TextSocket {
       message.writeBytes(BufferUtil.toArray(frame.getPayload()));
     }
     if (frame.isFin()) {
-      String whole = isTextMessage ? message.toString(UTF_8) : "";
+      String text = isTextMessage ? message.toString(UTF_8) : "";
       message = new ByteArrayOutputStream();
-      listener.received(whole);
+      listener.received(text);
     }
   }
 
@@ -142,9 +142,9 @@ final class JettySocket implements FrameHandler, TextSocket {
   }
 
   @Override
-  public CompletableFuture<?> send(String whole) {
+  public CompletableFuture<?> send(String text) {
     var sent = new Callback.Completable();
-    session().sendFrame(new Frame(OpCode.TEXT, whole), sent, false);
+    session().sendFrame(new Frame(OpCode.TEXT, text), sent, false);
     return sent;
   }
 

@@ -82,18 +82,18 @@ public final class Query {
   /// The value of a numeric parameter, if it is present.
   ///
   /// @throws MillraceException INVALID_ARGUMENT when it is not a whole number in this range
-  public Optional<Long> number(String name, long least, long most) {
+  public Optional<Long> number(String name, long min, long max) {
     return optional(name)
         .map(text -> {
           try {
             long value = Long.parseLong(text);
-            if (value >= least && value <= most && text.charAt(0) != '+') {
+            if (value >= min && value <= max && text.charAt(0) != '+') {
               return value;
             }
           } catch (NumberFormatException e) {
-            throw notNumber(name, text, least, most);
+            throw notNumber(name, text, min, max);
           }
-          throw notNumber(name, text, least, most);
+          throw notNumber(name, text, min, max);
         });
   }
 
@@ -125,11 +125,11 @@ public final class Query {
         });
   }
 
-  private static MillraceException notNumber(String name, String text, long least, long most) {
+  private static MillraceException notNumber(String name, String text, long min, long max) {
     return invalid(
         name,
         "'%s' is not a whole number from %s to %s: use a number in that range"
-            .formatted(Text.printable(text), least, most));
+            .formatted(Text.printable(text), min, max));
   }
 
   private static MillraceException invalid(String name, String why) {

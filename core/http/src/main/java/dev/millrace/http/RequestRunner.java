@@ -104,9 +104,9 @@ final class RequestRunner extends Handler.Abstract {
 
   private @Nullable Throwable runIfAllowed(JettyExchange exchange) {
     String client = exchange.clientAddress();
-    boolean allowed = begin(countByClient.merge(client, 1, Integer::sum) <= FEW_REQUESTS);
+    boolean allowed = tryBegin(countByClient.merge(client, 1, Integer::sum) <= FEW_REQUESTS);
     try {
-      return allowed ? run(exchange) : response(exchange, busy());
+      return allowed ? run(exchange) : sendError(exchange, busy());
     } finally {
       countByClient.computeIfPresent(client, (_, count) -> count == 1 ? null : count - 1);
       if (allowed) {
@@ -117,7 +117,7 @@ final class RequestRunner extends Handler.Abstract {
 
   /// Registers the current thread as a running request until [#end] is called. Returns false,
   /// without registering it, if too many requests are running.
-  boolean begin(boolean mayUseReserve) {
+  boolean tryBegin(boolean mayUseReserve) {
     boolean allowed =
         (mayUseReserve || permits.availablePermits() > reserve) && permits.tryAcquire();
     if (allowed) {
@@ -168,21 +168,21 @@ final class RequestRunner extends Handler.Abstract {
           (reads && handler.sharesReadBarrier())
               ? ReadScope.call(() -> callHandler(exchange))
               : callHandler(exchange);
-      return responded ? null : response(exchange, noResponseError(exchange));
+      return responded ? null : sendError(exchange, noResponseError(exchange));
     } catch (MillraceException e) {
-      return response(exchange, exchange.bodyFailure().orElse(e));
+      return sendError(exchange, exchange.bodyFailure().orElse(e));
     } catch (RuntimeException | Error e) {
       if (exchange.bodyFailure().isPresent()) {
-        return response(exchange, exchange.bodyFailure().get());
+        return sendError(exchange, exchange.bodyFailure().get());
       }
-      return response(exchange, bug(exchange.method(), pathForLog(exchange), e));
+      return sendError(exchange, bug(exchange.method(), pathForLog(exchange), e));
     }
   }
 
   /// Calls the handler, and returns whether it has responded.
   private boolean callHandler(JettyExchange exchange) {
-    if (remoteNeedsHttps && exchange.remote() && !exchange.secure()) {
-      insistOnHttps(exchange);
+    if (remoteNeedsHttps && exchange.isFromOtherMachine() && !exchange.secure()) {
+      redirectOrRejectPlainHttp(exchange);
     } else {
       handler.handle(exchange);
     }
@@ -192,7 +192,7 @@ final class RequestRunner extends Handler.Abstract {
   /// Handles a plain HTTP request from another machine. A browser that requests the start page is
   /// redirected to HTTPS. Any other request gets an error, because a script that followed redirects
   /// would keep sending its token unencrypted.
-  private static void insistOnHttps(JettyExchange exchange) {
+  private static void redirectOrRejectPlainHttp(JettyExchange exchange) {
     String url = "https://" + Text.printable(exchange.header("Host").orElse(""));
     if (!exchange.method().equals("GET")
         || !exchange.path().equals("/")
@@ -220,7 +220,7 @@ final class RequestRunner extends Handler.Abstract {
         ErrorStatus.of(failure.code()), failure.code(), String.valueOf(failure.getMessage()));
   }
 
-  private @Nullable Throwable response(JettyExchange exchange, MillraceException failure) {
+  private @Nullable Throwable sendError(JettyExchange exchange, MillraceException failure) {
     if (exchange.committed()) {
       LOG.debug("event=answer-broken path={}", pathForLog(exchange), failure);
       return failure;
@@ -256,9 +256,9 @@ final class RequestRunner extends Handler.Abstract {
 
   /// Sends the error response for a request that Jetty rejects before any handler sees it.
   boolean refuse(Response response, Callback callback, int status, String reason) {
-    int shown = status >= BAD_REQUEST ? status : 500;
+    int errorStatus = status >= BAD_REQUEST ? status : 500;
     ErrorCode code =
-        switch (shown) {
+        switch (errorStatus) {
           case 413, 431 -> ErrorCode.TOO_LARGE;
           case 408 -> ErrorCode.TIMEOUT;
           case 503 -> ErrorCode.UNAVAILABLE;
@@ -268,8 +268,10 @@ final class RequestRunner extends Handler.Abstract {
         };
     dev.millrace.http.Response reply =
         errors.of(
-            shown, code, "request: " + Text.printable(reason) + ": send a valid HTTP/1.1 request");
-    response.setStatus(shown);
+            errorStatus,
+            code,
+            "request: " + Text.printable(reason) + ": send a valid HTTP/1.1 request");
+    response.setStatus(errorStatus);
     reply.headers().forEach((name, value) -> response.getHeaders().put(name, value));
     response.write(true, ByteBuffer.wrap(reply.body()), callback);
     return true;

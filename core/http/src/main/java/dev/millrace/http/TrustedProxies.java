@@ -20,11 +20,11 @@ public record TrustedProxies(List<Network> networks) {
   /// The addresses whose first `bits` bits are those of `address` (RFC 4632).
   public record Network(InetAddress address, int bits) {
     boolean contains(InetAddress other) {
-      byte[] own = address.getAddress();
-      byte[] theirs = other.getAddress();
-      return own.length == theirs.length
-          && new BigInteger(1, own).xor(new BigInteger(1, theirs)).bitLength()
-              <= own.length * Byte.SIZE - bits;
+      byte[] networkBytes = address.getAddress();
+      byte[] otherBytes = other.getAddress();
+      return networkBytes.length == otherBytes.length
+          && new BigInteger(1, networkBytes).xor(new BigInteger(1, otherBytes)).bitLength()
+              <= networkBytes.length * Byte.SIZE - bits;
     }
   }
 
@@ -40,9 +40,9 @@ public record TrustedProxies(List<Network> networks) {
     String[] parts = entry.split("/", 2);
     Optional<InetAddress> address = Hosts.literal(parts[0]);
     if (address.isPresent() && (parts.length == 1 || parts[1].matches("\\d{1,3}"))) {
-      int all = address.get().getAddress().length * Byte.SIZE;
-      int bits = parts.length == 1 ? all : Integer.parseInt(parts[1]);
-      if (bits <= all) {
+      int addressBits = address.get().getAddress().length * Byte.SIZE;
+      int bits = parts.length == 1 ? addressBits : Integer.parseInt(parts[1]);
+      if (bits <= addressBits) {
         return new Network(address.get(), bits);
       }
     }

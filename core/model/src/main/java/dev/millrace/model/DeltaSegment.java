@@ -64,12 +64,12 @@ public record DeltaSegment<T>(long version, List<T> files, boolean wholeHistory)
       }
     }
     long base = checkpoints.isEmpty() || commits.size() == newest + 1 ? -1 : checkpoints.lastKey();
-    var later = commits.tailMap(base, false).values();
-    if (newest < 0 || later.size() != newest - base) {
+    var commitsToReplay = commits.tailMap(base, false).values();
+    if (newest < 0 || commitsToReplay.size() != newest - base) {
       return Optional.empty();
     }
     List<T> files = new ArrayList<>(checkpoints.getOrDefault(base, List.of()));
-    files.addAll(later);
+    files.addAll(commitsToReplay);
     return Optional.of(new DeltaSegment<>(newest, files, base < 0));
   }
 }

@@ -17,17 +17,17 @@ public record InputQuery(String format, boolean summary) {
   /// Returns the query of a program. Returns empty if the program is not a query, or if its SQL
   /// refers to files by name instead of using the `{}` placeholder.
   public static Optional<InputQuery> of(Program program) {
-    if (!(program instanceof Program.Instruction named)
-        || !named.isQuery()
-        || value(named.arguments(), "--query")
+    if (!(program instanceof Program.Instruction instruction)
+        || !instruction.isQuery()
+        || value(instruction.arguments(), "--query")
             .filter(sql -> sql.contains("'" + INPUTS + "'"))
             .isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
         new InputQuery(
-            value(named.arguments(), "--format").orElse("csv"),
-            named.arguments().contains("--" + SUMMARY)));
+            value(instruction.arguments(), "--format").orElse("csv"),
+            instruction.arguments().contains("--" + SUMMARY)));
   }
 
   private static Optional<String> value(List<String> words, String option) {

@@ -74,15 +74,17 @@ public final class KeyFilter {
 
   /// A parsed include or exclude pattern.
   ///
-  /// @param tied whether the pattern is anchored, so that it must match the whole path
-  /// @param folders whether it matches only folders
+  /// @param anchored whether the pattern is anchored, so that it must match the whole path
+  /// @param foldersOnly whether it matches only folders
   private record Rule(KeyPattern names, boolean tied, boolean folders) {
     static Rule parse(String text) {
-      boolean tied = text.startsWith("/");
-      String rest = tied ? text.substring(1) : text;
-      boolean folders = rest.endsWith("/");
+      boolean anchored = text.startsWith("/");
+      String rest = anchored ? text.substring(1) : text;
+      boolean foldersOnly = rest.endsWith("/");
       return new Rule(
-          new KeyPattern(folders ? rest.substring(0, rest.length() - 1) : rest), tied, folders);
+          new KeyPattern(foldersOnly ? rest.substring(0, rest.length() - 1) : rest),
+          anchored,
+          foldersOnly);
     }
 
     boolean matches(String path) {

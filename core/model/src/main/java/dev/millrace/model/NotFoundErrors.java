@@ -23,7 +23,7 @@ public final class NotFoundErrors {
   public static MillraceException bucket(BucketName name, Collection<String> others) {
     return bucket(
         name,
-        SpellingSuggestion.of(name.value(), others)
+        SpellingSuggestion.closest(name.value(), others)
             .map(near -> SUGGESTION + "'" + near + "'?")
             .orElse(LIST_OR_MAKE + "'millrace mb " + name + "' makes it"));
   }
@@ -118,7 +118,7 @@ public final class NotFoundErrors {
   /// @param others existing programs; the message suggests one with a similar name
   public static MillraceException program(String name, String why, Collection<String> others) {
     String remedy =
-        SpellingSuggestion.of(name, others)
+        SpellingSuggestion.closest(name, others)
             .map(near -> "did you mean '" + near + "'?")
             .orElse(
                 "choose one of %s; to run any other command, use --exec CMD"

@@ -25,21 +25,22 @@ public record ObjectLock(Optional<Retention> retention, boolean legalHold) {
   /// @param untilMillis the end of the retention, in milliseconds since 1970
   public record Retention(Mode mode, long untilMillis) {
     /// Whether the retention is in force for a caller at the given time.
-    boolean binds(long nowMillis, boolean bypassGovernance) {
+    boolean isInForce(long nowMillis, boolean bypassGovernance) {
       return untilMillis > nowMillis && (mode == Mode.COMPLIANCE || !bypassGovernance);
     }
   }
 
   /// Whether the lock prevents removal of the version at the given time.
   public boolean holds(long nowMillis, boolean bypassGovernance) {
-    return legalHold || retention.filter(it -> it.binds(nowMillis, bypassGovernance)).isPresent();
+    return legalHold
+        || retention.filter(it -> it.isInForce(nowMillis, bypassGovernance)).isPresent();
   }
 
   /// Whether the retention may be changed to `next`. A retention that is in force can only be
   /// extended, and must keep its mode.
   public boolean allows(Optional<Retention> next, long nowMillis, boolean bypassGovernance) {
     return retention
-        .filter(it -> it.binds(nowMillis, bypassGovernance))
+        .filter(it -> it.isInForce(nowMillis, bypassGovernance))
         .map(it ->
             next.isPresent()
                 && next.get().mode() == it.mode()

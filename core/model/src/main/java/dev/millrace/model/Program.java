@@ -25,7 +25,7 @@ public sealed interface Program {
   ProgramSettings settings();
 
   default boolean isAnalysis() {
-    return this instanceof Instruction named && named.name().equals(ANALYSIS);
+    return this instanceof Instruction instruction && instruction.name().equals(ANALYSIS);
   }
 
   /// Whether the program is an analysis that runs a user's own script, which is passed as its
@@ -36,7 +36,7 @@ public sealed interface Program {
 
   /// Whether the program is a query, which needs no inputs.
   default boolean isQuery() {
-    return this instanceof Instruction named && named.name().equals(SQL);
+    return this instanceof Instruction instruction && instruction.name().equals(SQL);
   }
 
   /// Whether the program is a workflow [Step].

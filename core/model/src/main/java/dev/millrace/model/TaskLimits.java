@@ -51,10 +51,10 @@ public record TaskLimits(
     requireInRange("time", timeMillis, 1, MAX_MILLIS, "milliseconds");
   }
 
-  private static void requireInRange(String what, long value, long least, long most, String unit) {
-    if (value < least || value > most) {
+  private static void requireInRange(String what, long value, long min, long max, String unit) {
+    if (value < min || value > max) {
       throw MillraceException.invalid(
-          "limit on %s: %s: choose from %s to %s %s".formatted(what, value, least, most, unit));
+          "limit on %s: %s: choose from %s to %s %s".formatted(what, value, min, max, unit));
     }
   }
 

@@ -111,7 +111,7 @@ public final class BufferPool {
   private long idleBytes;
 
   @GuardedBy("lock")
-  private long mostLentBytes;
+  private long peakLentBytes;
 
   public BufferPool(long budgetBytes) {
     Check.that(budgetBytes >= MIN_BUDGET_BYTES, "buffer budget of %d bytes", budgetBytes);
@@ -178,7 +178,7 @@ public final class BufferPool {
       return Optional.empty();
     }
     lentBytes += size.bytes();
-    mostLentBytes = Math.max(mostLentBytes, lentBytes);
+    peakLentBytes = Math.max(peakLentBytes, lentBytes);
     while (!idle(size).isEmpty()) {
       idleBytes -= size.bytes();
       byte[] idleBuffer = idle(size).pop().get();
@@ -232,7 +232,7 @@ public final class BufferPool {
   public long mostLentBytes() {
     lock.lock();
     try {
-      return mostLentBytes;
+      return peakLentBytes;
     } finally {
       lock.unlock();
     }

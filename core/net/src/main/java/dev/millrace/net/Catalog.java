@@ -26,7 +26,7 @@ public interface Catalog extends AutoCloseable {
   void close();
 
   /// Whether a command that failed with this error may have been executed anyway.
-  static boolean inDoubt(MillraceException failure) {
+  static boolean mayHaveExecuted(MillraceException failure) {
     return failure.code() == ErrorCode.TIMEOUT || failure.code() == ErrorCode.INTERRUPTED;
   }
 }

@@ -54,7 +54,7 @@ public interface CatalogMaster extends AutoCloseable {
   /// Whether a failure is the final outcome of the request, and therefore also of its earlier
   /// attempts. A rejection by a master that is too old for the request says nothing about earlier
   /// attempts.
-  static boolean isOutcome(MillraceException failure) {
+  static boolean isFinalOutcome(MillraceException failure) {
     return failure.code() == ErrorCode.STALE_EPOCH
         || (failure.code().kind() == ErrorCode.Kind.USER
             && failure.code() != ErrorCode.HOME_VERSION);

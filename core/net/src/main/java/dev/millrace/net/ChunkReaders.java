@@ -12,5 +12,5 @@ public interface ChunkReaders {
   ChunkReaders NONE = _ -> Set.of();
 
   /// Returns those of `chunks` that a reader needs, or may need.
-  Set<ChunkId> among(List<ChunkId> chunks);
+  Set<ChunkId> neededAmong(List<ChunkId> chunks);
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// started.
 public final class CommandSender {
   /// The time limit for a command with all its attempts.
-  static final Duration BUDGET = Duration.ofSeconds(15);
+  static final Duration TOTAL_TIMEOUT = Duration.ofSeconds(15);
 
   private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -70,7 +70,7 @@ public final class CommandSender {
   }
 
   private <R> R executeInSession(CatalogCommand<R> command) {
-    long endNanos = clock.nanoTime() + BUDGET.toNanos();
+    long endNanos = clock.nanoTime() + TOTAL_TIMEOUT.toNanos();
     CommandNumbers numbers = session(null);
     try {
       return execute(numbers, command, endNanos);
@@ -86,13 +86,13 @@ public final class CommandSender {
   ///
   /// @param forgotten a session that the catalog has forgotten, and that must be replaced
   private CommandNumbers session(@Nullable CommandNumbers forgotten) {
-    CommandNumbers known = session.get();
-    if (known != null && known != forgotten) {
-      return known;
+    CommandNumbers current = session.get();
+    if (current != null && current != forgotten) {
+      return current;
     }
     int sessions = master.query(new CatalogQuery.CountSessions());
     CommandNumbers newSession = new CommandNumbers(new Id128(sessions, ids.random64()));
-    return session.compareAndSet(known, newSession)
+    return session.compareAndSet(current, newSession)
         ? newSession
         : Objects.requireNonNull(session.get());
   }
@@ -105,8 +105,8 @@ public final class CommandSender {
         try {
           return master.execute(id, command, Duration.ofNanos(endNanos - clock.nanoTime()));
         } catch (MillraceException e) {
-          boolean isFinalOutcome = CatalogMaster.isOutcome(e);
-          inDoubt |= Catalog.inDoubt(e);
+          boolean isFinalOutcome = CatalogMaster.isFinalOutcome(e);
+          inDoubt |= Catalog.mayHaveExecuted(e);
           if (isFinalOutcome || !inDoubt || e.code() == ErrorCode.INTERRUPTED) {
             throw e;
           }

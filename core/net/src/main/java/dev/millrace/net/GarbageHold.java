@@ -27,6 +27,6 @@ public final class GarbageHold {
                 && catalog.query(new CatalogQuery.GetRecord(KIND, KEY)).isPresent()
                 && !diskNeedsSpace.getAsBoolean()
             ? Set.copyOf(chunks)
-            : others.among(chunks);
+            : others.neededAmong(chunks);
   }
 }

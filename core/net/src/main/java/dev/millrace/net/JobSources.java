@@ -28,7 +28,7 @@ public final class JobSources {
   }
 
   /// Finds an additional file that a command may read (`--with`). Fails like [#input].
-  public static StoredVersion with(Catalog catalog, ObjectRef file) {
+  public static StoredVersion withFile(Catalog catalog, ObjectRef file) {
     return find(catalog, file, "--with", "restore it or leave it out");
   }
 
@@ -54,7 +54,8 @@ public final class JobSources {
       try {
         return lookup.apply(catalog, tried);
       } catch (MillraceException e) {
-        ObjectRef renamed = e.code().kind() == ErrorCode.Kind.USER ? present(catalog, ref) : tried;
+        ObjectRef renamed =
+            e.code().kind() == ErrorCode.Kind.USER ? currentName(catalog, ref) : tried;
         if (renamed.equals(tried)) {
           throw e;
         }
@@ -63,7 +64,7 @@ public final class JobSources {
     }
   }
 
-  private static ObjectRef present(Catalog catalog, ObjectRef ref) {
+  private static ObjectRef currentName(Catalog catalog, ObjectRef ref) {
     // A master of release 0.3 has no records of moves, and denies a balancer access to them.
     return Failures.emptyOn(Failures.USER_ERRORS, () -> MoveRecord.present(catalog::query, ref))
         .orElse(ref);

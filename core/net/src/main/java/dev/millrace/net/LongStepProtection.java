@@ -18,7 +18,7 @@ public final class LongStepProtection {
   private LongStepProtection() {}
 
   /// Whether any unfinished step is so old that the deletion of orphans must be postponed.
-  public static boolean areRunning(Catalog catalog, Clock clock) {
+  public static boolean hasLongRunningSteps(Catalog catalog, Clock clock) {
     long acceptedBefore = clock.currentMillis() - LONG_RUNNING_AGE.toMillis();
     return Page.<Job>stream(last ->
             catalog.query(

@@ -24,28 +24,28 @@ public interface LostChunks {
         }
 
         @Override
-        public Set<ChunkId> among(List<Extent> chunks) {
+        public Set<ChunkId> lostAmong(List<Extent> chunks) {
           return Set.of();
         }
       };
 
-  /// False when [#among] would find nothing, so that a caller need not look its chunks up.
+  /// False when [#lostAmong] would find nothing, so that a caller need not look its chunks up.
   boolean anyMayBeLost();
 
   /// The chunks that have no good copy, or too few shards, on the disks that are present.
-  Set<ChunkId> among(List<Extent> chunks);
+  Set<ChunkId> lostAmong(List<Extent> chunks);
 
   /// Whether any chunk of this content is lost.
-  default boolean affect(Content content) {
+  default boolean anyLostIn(Content content) {
     return content instanceof Content.Chunked(Manifest manifest)
-        && !among(manifest.extents()).isEmpty();
+        && !lostAmong(manifest.extents()).isEmpty();
   }
 
   /// Whether any chunk of this version is lost. Returns false if the version doesn't exist.
-  default boolean affect(ObjectRef ref, Catalog catalog) {
+  default boolean anyLostIn(ObjectRef ref, Catalog catalog) {
     try {
       return catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
-          && affect(version.stored().content());
+          && anyLostIn(version.stored().content());
     } catch (MillraceException e) {
       return switch (e.code()) {
         case NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION -> false;

@@ -44,7 +44,7 @@ public interface StorageNodes {
   }
 
   /// Whether all members of a volume are [Reachability#SELF].
-  default boolean allHere(Volume volume) {
+  default boolean allMembersAreSelf(Volume volume) {
     for (NodeId member : volume.members()) {
       if (reachability(member) != Reachability.SELF) {
         return false;

@@ -14,7 +14,7 @@ public final class StorePause {
 
   private StorePause() {}
 
-  public static boolean isOn(Catalog catalog) {
+  public static boolean isPaused(Catalog catalog) {
     return catalog.query(new CatalogQuery.GetRecord(KIND, KEY)).isPresent();
   }
 }

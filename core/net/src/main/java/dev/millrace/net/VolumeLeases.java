@@ -40,7 +40,7 @@ public interface VolumeLeases {
   /// and the caller requests another lease. Never fails.
   ///
   /// @param reason the member's error code
-  void report(VolumeLease lease, NodeId member, ErrorCode reason);
+  void reportFailure(VolumeLease lease, NodeId member, ErrorCode reason);
 
   /// The policy for buckets that have none of their own: one copy per failure domain, up to three.
   StoragePolicy defaultPolicy();
@@ -66,7 +66,7 @@ public interface VolumeLeases {
   /// Whether content has all the copies that a policy asks for.
   default boolean hasAllCopies(Content content, StoragePolicy policy) {
     return !(content instanceof Content.Chunked(Manifest manifest))
-        || (shortfall(policy, manifest.volumes()).isEmpty() && !losses().affect(content));
+        || (shortfall(policy, manifest.volumes()).isEmpty() && !losses().anyLostIn(content));
   }
 
   /// The chunks that are known to be lost.

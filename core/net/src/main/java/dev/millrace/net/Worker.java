@@ -76,7 +76,7 @@ public interface Worker extends AutoCloseable {
 
   /// Lists the retained results, and the attempts in progress that haven't been cancelled. A result
   /// that is listed here may also arrive as a report.
-  List<HeldAttempt> held();
+  List<HeldAttempt> heldAttempts();
 
   /// Cancels all running tasks and waits for them to stop.
   @Override

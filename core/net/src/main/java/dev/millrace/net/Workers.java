@@ -22,7 +22,7 @@ public interface Workers {
   Registration watch(Listener listener);
 
   /// Waits until listeners have been told of every live worker, but at most for a second.
-  default void awaitKnown() {}
+  default void awaitLiveWorkers() {}
 
   /// The node of the balancer itself, in a cluster.
   default Optional<NodeId> localNode() {

@@ -9,7 +9,7 @@ import java.time.Duration;
 public record WriteLatency(Duration delay, boolean lasting) {
   public static final WriteLatency NONE = new WriteLatency(Duration.ZERO, false);
 
-  public WriteLatency and(WriteLatency other) {
+  public WriteLatency plus(WriteLatency other) {
     return new WriteLatency(delay.plus(other.delay), lasting || other.lasting);
   }
 }

@@ -26,7 +26,7 @@ public record BufferedResponse(
         || headers.keySet().stream().anyMatch(name -> name.startsWith("x-minio-"));
   }
 
-  public boolean refused(Predicate<ErrorResponse> reason) {
+  public boolean failedWith(Predicate<ErrorResponse> reason) {
     return errorResponse.filter(reason).isPresent();
   }
 

@@ -23,10 +23,10 @@ public record Request(
 
   /// Creates a request for one version of an object.
   ///
-  /// @param more additional query parameters
+  /// @param extraQuery additional query parameters
   public static Request of(
-      String method, String bucket, ListedVersion version, Map<String, String> more) {
-    Map<String, String> query = new HashMap<>(more);
+      String method, String bucket, ListedVersion version, Map<String, String> extraQuery) {
+    Map<String, String> query = new HashMap<>(extraQuery);
     if (!version.id().isEmpty()) {
       query.put("versionId", version.id());
     }

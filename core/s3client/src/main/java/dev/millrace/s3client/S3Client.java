@@ -190,14 +190,15 @@ public final class S3Client {
             () -> attempt(request, reader, attempts.incrementAndGet() == ATTEMPTS));
   }
 
-  private <T> T attempt(Request request, Reader<T> reader, boolean last) {
+  private <T> T attempt(Request request, Reader<T> reader, boolean isLastAttempt) {
     try {
       Reply reply = sendOnce(request);
       if (reply.errorResponse().filter(ErrorResponse::temporary).isEmpty()) {
         exhaustedRequests.set(0);
-      } else if (!last || exhaustedRequests.incrementAndGet() >= EXHAUSTED_REQUESTS_FOR_OUTAGE) {
+      } else if (!isLastAttempt
+          || exhaustedRequests.incrementAndGet() >= EXHAUSTED_REQUESTS_FOR_OUTAGE) {
         throw new MillraceException(
-            last ? ErrorCode.UNAVAILABLE : ErrorCode.BUSY,
+            isLastAttempt ? ErrorCode.UNAVAILABLE : ErrorCode.BUSY,
             server.origin() + ": it has been busy for minutes: try again later");
       }
       return reader.read(reply);
@@ -207,8 +208,9 @@ public final class S3Client {
   }
 
   private Reply sendOnce(Request request) throws IOException {
-    Url to = endpoint;
-    ExternalHttpClient.Reply reply = access.client().send(signed(request, to), IDLE_TIMEOUT);
+    Url destination = endpoint;
+    ExternalHttpClient.Reply reply =
+        access.client().send(signed(request, destination), IDLE_TIMEOUT);
     responded = true;
     Map<String, String> headers = reply.headers();
     // An object's content may look like an error document, but an error response has no ETag.
@@ -227,22 +229,22 @@ public final class S3Client {
     if (errorResponse.status() == 400
         // house: MinIO refuses a `Host` with an underscore, and has no code of its own for that
         && errorResponse.message().contains("invalid hostname")
-        && !to.hasStandardHost()) {
-      endpoint = to.byAddress();
+        && !destination.hasStandardHost()) {
+      endpoint = destination.withResolvedAddress();
       return sendOnce(request);
     }
     return new Reply(headers, InputStream.nullInputStream(), Optional.of(errorResponse));
   }
 
   private MillraceException connectionError(IOException failure, Request request) {
-    String through = access.client().proxyDescription();
+    String proxyDescription = access.client().proxyDescription();
     String remedy;
     if (failure instanceof SSLException) {
       remedy = "check that it supports HTTPS, and set AWS_CA_BUNDLE to its certificate file";
     } else if (request.body().isPresent()) {
       // A server that rejects an upload may close the connection before its response can be read.
       remedy = "check that the server is running, and that the bucket is not full";
-    } else if (through.isEmpty()) {
+    } else if (proxyDescription.isEmpty()) {
       remedy = "check the URL and that the server is running, and try again";
     } else {
       remedy = "check the URL and https_proxy, or add this server to no_proxy";
@@ -250,14 +252,20 @@ public final class S3Client {
     String reason = Text.printable(failure.getClass().getSimpleName() + " " + failure.getMessage());
     return new MillraceException(
         ErrorCode.UNAVAILABLE,
-        "the connection to " + server.origin() + through + " failed (" + reason + "): " + remedy,
+        "the connection to "
+            + server.origin()
+            + proxyDescription
+            + " failed ("
+            + reason
+            + "): "
+            + remedy,
         failure);
   }
 
-  private ExternalHttpClient.Request signed(Request request, Url to) {
+  private ExternalHttpClient.Request signed(Request request, Url destination) {
     String path = "/" + UriCoding.encodePath(request.path());
     String query = RequestSigner.query(request.query());
-    URI url = URI.create(to.origin() + path + (query.isEmpty() ? "" : "?" + query));
+    URI url = URI.create(destination.origin() + path + (query.isEmpty() ? "" : "?" + query));
     Map<String, String> headers = new HashMap<>(request.headers());
     // AWS requires a checksum for uploads to a bucket with object lock, and for setting a
     // retention.

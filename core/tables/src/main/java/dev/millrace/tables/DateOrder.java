@@ -24,7 +24,7 @@ public final class DateOrder {
 
   /// The order of the latest date whose text shows it, such as one with a month name. It is used if
   /// at most a tenth of the dates are ambiguous and none of them reveals an order.
-  private TimeFormat fixed = TimeFormat.YEAR_FIRST;
+  private TimeFormat explicitOrder = TimeFormat.YEAR_FIRST;
 
   private boolean yearMayBeFirst = true;
   private long dates;
@@ -33,20 +33,21 @@ public final class DateOrder {
   public void add(long line, String text, DateText date) {
     dates++;
     if (date.fixedOrder().isPresent()) {
-      fixed = date.fixedOrder().get();
+      explicitOrder = date.fixedOrder().get();
       return;
     }
     ambiguousDates.add(line, text);
-    yearMayBeFirst &= date.in(TimeFormat.YEAR_FIRST) != DateText.NONE;
-    boolean dayFirst = date.in(TimeFormat.DAY_FIRST) != DateText.NONE;
-    if (dayFirst != (date.in(TimeFormat.MONTH_FIRST) != DateText.NONE)) {
+    yearMayBeFirst &= date.epochMicrosIn(TimeFormat.YEAR_FIRST) != DateText.NONE;
+    boolean dayFirst = date.epochMicrosIn(TimeFormat.DAY_FIRST) != DateText.NONE;
+    if (dayFirst != (date.epochMicrosIn(TimeFormat.MONTH_FIRST) != DateText.NONE)) {
       provenOrders.add(dayFirst ? TimeFormat.DAY_FIRST : TimeFormat.MONTH_FIRST);
     }
     if (last != null && !last.numbers().equals(date.numbers())) {
       for (TimeFormat order : ORDERS) {
-        if (date.in(order) != DateText.NONE
-            && last.in(order) != DateText.NONE
-            && Math.abs(date.in(order) - last.in(order)) <= MAX_MIDNIGHT_GAP_MICROS) {
+        if (date.epochMicrosIn(order) != DateText.NONE
+            && last.epochMicrosIn(order) != DateText.NONE
+            && Math.abs(date.epochMicrosIn(order) - last.epochMicrosIn(order))
+                <= MAX_MIDNIGHT_GAP_MICROS) {
           ordersWithoutJump.add(order);
         }
       }
@@ -79,7 +80,7 @@ public final class DateOrder {
       return indicatedOrders.iterator().next();
     }
     if (indicatedOrders.isEmpty() && ambiguousDates.count() * 10 <= dates) {
-      return fixed;
+      return explicitOrder;
     }
     throw new AmbiguousFileException(
         file,

@@ -143,9 +143,10 @@ public record DateText(
         : text;
   }
 
-  private static @Nullable DateText date(String text, long micros, @Nullable ZoneOffset written) {
+  private static @Nullable DateText date(
+      String text, long micros, @Nullable ZoneOffset writtenOffset) {
     List<Integer> numbers = new ArrayList<>(3);
-    ZoneOffset offset = written;
+    ZoneOffset offset = writtenOffset;
     TimeFormat order = null;
     for (Matcher parts = PART.matcher(text); parts.find(); ) {
       String part = parts.group().toLowerCase(Locale.ROOT);
@@ -176,9 +177,9 @@ public record DateText(
             micros >= 0,
             Math.max(0, micros),
             Optional.ofNullable(offset));
-    return date.in(TimeFormat.DAY_FIRST) == NONE
-            && date.in(TimeFormat.MONTH_FIRST) == NONE
-            && date.in(TimeFormat.YEAR_FIRST) == NONE
+    return date.epochMicrosIn(TimeFormat.DAY_FIRST) == NONE
+            && date.epochMicrosIn(TimeFormat.MONTH_FIRST) == NONE
+            && date.epochMicrosIn(TimeFormat.YEAR_FIRST) == NONE
         ? null
         : date;
   }
@@ -193,28 +194,28 @@ public record DateText(
 
   /// Parses the most common form, `2027-03-15T22:00:00.5Z`, many times faster than [#parse].
   ///
-  /// @return microseconds since 1970, as from [#in], or [#NONE] for any other form
-  public static long iso(String text) {
+  /// @return microseconds since 1970, as from [#epochMicrosIn], or [#NONE] for any other form
+  public static long parseIso(String text) {
     int end = text.length() - (text.endsWith("Z") ? 1 : 0);
-    int whole = ISO_SHAPE.length();
-    if (end < whole || end == whole + 1 || end > whole + 7) {
+    int secondsEnd = ISO_SHAPE.length();
+    if (end < secondsEnd || end == secondsEnd + 1 || end > secondsEnd + 7) {
       return NONE;
     }
     for (int i = 0; i < end; i++) {
-      char most = i < whole ? ISO_SHAPE.charAt(i) : i == whole ? '.' : '9';
+      char shapeChar = i < secondsEnd ? ISO_SHAPE.charAt(i) : i == secondsEnd ? '.' : '9';
       char c = text.charAt(i);
-      boolean digit = most >= '0' && most <= '9';
-      if (digit ? c < '0' || c > most : c != most && !(most == 'T' && c == ' ')) {
+      boolean digit = shapeChar >= '0' && shapeChar <= '9';
+      if (digit ? c < '0' || c > shapeChar : c != shapeChar && !(shapeChar == 'T' && c == ' ')) {
         return NONE;
       }
     }
     long micros = digits(text, 11, 13) * 3600L + digits(text, 14, 16) * 60L + digits(text, 17, 19);
-    for (int i = whole + 1; i < whole + 7; i++) {
+    for (int i = secondsEnd + 1; i < secondsEnd + 7; i++) {
       micros = micros * 10 + (i < end ? text.charAt(i) - '0' : 0);
     }
     return micros > DAY_MICROS
         ? NONE
-        : at(digits(text, 0, 4), digits(text, 5, 7), digits(text, 8, 10), micros);
+        : epochMicros(digits(text, 0, 4), digits(text, 5, 7), digits(text, 8, 10), micros);
   }
 
   private static int digits(String text, int from, int to) {
@@ -265,16 +266,17 @@ public record DateText(
   /// Interprets the date in the given order, and returns its microseconds since 1970, ignoring the
   /// offset. Returns [#NONE] if the date is invalid in that order. Two-digit years mean 1969 to
   /// 2068.
-  public long in(TimeFormat stated) {
+  public long epochMicrosIn(TimeFormat stated) {
     TimeFormat order = fixedOrder.orElse(stated);
     boolean yearFirst = order == TimeFormat.YEAR_FIRST;
     int year = numbers.get(yearFirst ? 0 : 2);
     int month = numbers.get(order == TimeFormat.MONTH_FIRST ? 0 : 1);
     int day = numbers.get(yearFirst ? 2 : order == TimeFormat.MONTH_FIRST ? 1 : 0);
-    return at(year < 69 ? year + 2000 : year < 100 ? year + 1900 : year, month, day, microsOfDay);
+    return epochMicros(
+        year < 69 ? year + 2000 : year < 100 ? year + 1900 : year, month, day, microsOfDay);
   }
 
-  private static long at(int year, int month, int day, long microsOfDay) {
+  private static long epochMicros(int year, int month, int day, long microsOfDay) {
     return month >= 1 && month <= 12 && YearMonth.of(year, month).isValidDay(day)
         ? LocalDate.of(year, month, day).toEpochDay() * DAY_MICROS + microsOfDay
         : NONE;

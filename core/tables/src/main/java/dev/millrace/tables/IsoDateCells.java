@@ -15,7 +15,7 @@ import org.apache.commons.compress.archivers.zip.ZipFile;
 /// part 1, 18.18.11), and the workbook library rejects that type.
 final class IsoDateCells {
   /// The bytes of ` t="d`, packed into a long. No other cell type's name begins with `d`.
-  private static final long ATTRIBUTE = 0x20_74_3d_22_64L;
+  private static final long DATE_TYPE_ATTRIBUTE = 0x20_74_3d_22_64L;
 
   private IsoDateCells() {}
 
@@ -65,7 +65,7 @@ final class IsoDateCells {
         for (int i = 0; i < length; i++) {
           lastFiveBytes =
               ((lastFiveBytes << 8) | (block[i] == '\'' ? '"' : block[i] & 0xff)) & 0xff_ffff_ffffL;
-          if (lastFiveBytes == ATTRIBUTE) {
+          if (lastFiveBytes == DATE_TYPE_ATTRIBUTE) {
             found = true;
             out.write(block, from, i - from);
             out.write("str".getBytes(UTF_8));

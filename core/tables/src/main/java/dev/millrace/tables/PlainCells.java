@@ -36,7 +36,7 @@ public final class PlainCells extends AbstractList<String> implements RandomAcce
 
   /// Whether a cell equals `text`. It accepts any row, but avoids creating a string when a
   /// `PlainCells` row matches.
-  public static boolean has(List<String> cells, int index, String text) {
+  public static boolean cellEquals(List<String> cells, int index, String text) {
     return (cells instanceof PlainCells plain
             && plain.ends[index] - plain.start(index) == text.length()
             && plain.row.startsWith(text, plain.start(index)))

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 /// decides which rows fit the header, and maps their cells to the columns of the whole table.
 ///
 /// @param columns the table column for each cell position
-/// @param leastCells the minimum cells per row, which is less than the number of columns if most
-///   rows omit their last cells
+/// @param minCells the minimum cells per row, which is less than the number of columns if most rows
+///   omit their last cells
 /// @param paddedCells the only cell count at which a row may have extra empty cells at its end, or
 ///   [#ANY] if every count is allowed
 /// @param tableWidth the number of columns under all headers together
 /// @param inPlace whether the cells are already in the table's column order
 record Section(
-    List<Integer> columns, int leastCells, int paddedCells, int tableWidth, boolean inPlace) {
+    List<Integer> columns, int minCells, int paddedCells, int tableWidth, boolean inPlace) {
   static final int ANY = -1;
 
   /// Returns the section under the first header. An unnamed column is included if it has content.
@@ -40,8 +40,9 @@ record Section(
                 .max()
                 .orElse(1));
     if (!start.names().isEmpty() && hasMoreCells(sectionRows, width, dialect)) {
-      int all = sectionRows.stream().mapToInt(TableStart::filledWidth).max().orElseThrow();
-      return new Section(IntStream.range(0, all).boxed().toList(), width, ANY, all, true);
+      int widestRow = sectionRows.stream().mapToInt(TableStart::filledWidth).max().orElseThrow();
+      return new Section(
+          IntStream.range(0, widestRow).boxed().toList(), width, ANY, widestRow, true);
     }
     long padded =
         sectionRows.stream()
@@ -76,7 +77,7 @@ record Section(
   }
 
   Section inTableOf(int width) {
-    return new Section(columns, leastCells, paddedCells, width, inPlace && width == tableWidth);
+    return new Section(columns, minCells, paddedCells, width, inPlace && width == tableWidth);
   }
 
   boolean tooLong(List<String> cells) {
@@ -87,7 +88,7 @@ record Section(
 
   /// Returns the cells in the table's column order, or null if the row doesn't fit this header.
   @Nullable List<String> arrange(List<String> cells) {
-    if (cells.size() < leastCells || tooLong(cells)) {
+    if (cells.size() < minCells || tooLong(cells)) {
       return null;
     }
     if (inPlace && cells.size() >= tableWidth) {

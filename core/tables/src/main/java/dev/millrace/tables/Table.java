@@ -24,7 +24,7 @@ public final class Table {
   private final Rows.Opener opener;
   private final TableStart start;
   private final HeaderHints hints;
-  private final Section first;
+  private final Section firstSection;
   private final List<String> names;
   private final List<String> keys;
   private final Set<String> knownKeys;
@@ -74,7 +74,7 @@ public final class Table {
       Rows.Opener opener,
       TableStart start,
       HeaderHints hints,
-      Section first,
+      Section firstSection,
       List<String> names) {
     if (names.size() > MAX_COLUMNS) {
       throw new UnreadableTableException(
@@ -84,7 +84,7 @@ public final class Table {
     this.opener = opener;
     this.start = start;
     this.hints = hints;
-    this.first = first.inTableOf(names.size());
+    this.firstSection = firstSection.inTableOf(names.size());
     this.names = names;
     this.keys = names.stream().map(hints::key).toList();
     this.knownKeys = Set.copyOf(keys);
@@ -92,15 +92,15 @@ public final class Table {
 
   /// The table with the columns of its first header.
   public static Table of(String file, Rows.Opener opener, TableStart start, HeaderHints hints) {
-    Section first = Section.first(start, opener.dialect());
-    int width = first.tableWidth();
+    Section firstSection = Section.first(start, opener.dialect());
+    int width = firstSection.tableWidth();
     List<String> names =
         new ArrayList<>(start.names().subList(0, Math.min(width, start.names().size())));
     if (names.size() + 1 == width && hasRowNames(start)) {
       names.addFirst("");
     }
     names.addAll(Collections.nCopies(width - names.size(), ""));
-    return new Table(file, opener, start, hints, first, List.copyOf(names));
+    return new Table(file, opener, start, hints, firstSection, List.copyOf(names));
   }
 
   /// Detects R's row names: R writes each row's number before its cells, with no column name for
@@ -117,7 +117,7 @@ public final class Table {
 
   /// Whether most rows end in cells for which the header has no names.
   public boolean hasUnnamedCells() {
-    int width = first.columns().size();
+    int width = firstSection.columns().size();
     return !start.names().isEmpty()
         && width > start.names().size()
         && names.get(width - 1).isEmpty();
@@ -154,7 +154,7 @@ public final class Table {
                   opener,
                   start,
                   hints,
-                  first,
+                  firstSection,
                   Stream.concat(table.names.stream(), more.names.stream()).toList());
         }
       }
@@ -181,9 +181,10 @@ public final class Table {
 
   /// Whether most rows have fewer cells than the header, and their last cells count as empty.
   public boolean hasShortRows() {
-    return first.leastCells()
+    return firstSection.minCells()
         < Math.min(
-            first.columns().size(), start.names().isEmpty() ? MAX_COLUMNS : start.names().size());
+            firstSection.columns().size(),
+            start.names().isEmpty() ? MAX_COLUMNS : start.names().size());
   }
 
   /// Begins to read from the first line.
@@ -197,7 +198,7 @@ public final class Table {
   public final class Cursor implements Closeable {
     private final Rows rows;
     private final Runnable checkCancelled;
-    private Section section = first;
+    private Section section = firstSection;
     private boolean afterHeader;
 
     private Cursor(Rows rows, Runnable checkCancelled) {
@@ -270,24 +271,24 @@ public final class Table {
   private Section section(Rows.Line header) {
     List<String> written = TableStart.names(header);
     if (written.equals(start.names())) {
-      return first;
+      return firstSection;
     }
     Map<String, Deque<Integer>> unusedColumnsByKey = new HashMap<>();
     for (int i = 0; i < keys.size(); i++) {
       unusedColumnsByKey.computeIfAbsent(keys.get(i), _ -> new ArrayDeque<>()).add(i);
     }
     List<Integer> columns = new ArrayList<>();
-    List<String> more = new ArrayList<>();
+    List<String> newNames = new ArrayList<>();
     for (String name : written.subList(0, TableStart.filledWidth(written))) {
       Deque<Integer> places = unusedColumnsByKey.get(hints.key(name));
       if (places == null || places.isEmpty()) {
-        more.add(name);
+        newNames.add(name);
       } else {
         columns.add(places.remove());
       }
     }
-    if (!more.isEmpty()) {
-      throw new MoreColumns(more);
+    if (!newNames.isEmpty()) {
+      throw new MoreColumns(newNames);
     }
     return new Section(columns, columns.size(), Section.ANY, names.size(), false);
   }

@@ -35,7 +35,7 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
     Rows.Opener opener =
         found.dialect().separator().equals(stated.separator()) || TableFile.isZip(file)
             ? found
-            : reader.corrected(found);
+            : reader.withCorrectedSeparator(found);
     TableStart start = TableStart.of(file.name(), opener, new HeaderHints() {}, checkCancelled);
     List<Rows.Line> rows = reader.head(opener);
     return new TableHead(opener, rows, firstRow(rows, start));
@@ -91,7 +91,7 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
 
     /// Corrects the detected separator. Detection is designed for recordings, whereas in free text,
     /// spaces and semicolons can outnumber the real separator.
-    Rows.Opener corrected(Rows.Opener found) throws IOException {
+    Rows.Opener withCorrectedSeparator(Rows.Opener found) throws IOException {
       String separator = found.dialect().separator().orElseThrow();
       List<Rows.Line> rows = head(found);
       if (separator.equals(" ")) {
@@ -103,7 +103,7 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
                     && isRectangle(rows.subList(1, rows.size())));
         return aligned && !hasExtension("[ct]sv")
             ? found
-            : rectangular().orElse(open(Optional.of(",")));
+            : openWithUniformWidth().orElse(open(Optional.of(",")));
       }
       if (rows.isEmpty() || isRectangle(rows)) {
         return found;
@@ -123,12 +123,12 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
           return open(Optional.of("\t"));
         }
       }
-      return rectangular().orElse(found);
+      return openWithUniformWidth().orElse(found);
     }
 
     /// Looks for a separator that gives all rows the same width. Multi-line cells mislead
     /// [Separator], which sees lines rather than rows.
-    private Optional<Rows.Opener> rectangular() throws IOException {
+    private Optional<Rows.Opener> openWithUniformWidth() throws IOException {
       for (String separator : List.of(",", "\t", ";", "|")) {
         Rows.Opener table = open(Optional.of(separator));
         if (isRectangle(head(table))) {

@@ -44,7 +44,7 @@ public record TableStart(
   public static TableStart of(
       String file, Rows.Opener table, HeaderHints hints, Runnable checkCancelled)
       throws IOException {
-    return after(file, table, hints, 0, checkCancelled);
+    return readSkipping(file, table, hints, 0, checkCancelled);
   }
 
   private boolean hasKnownHeader(HeaderHints hints) {
@@ -74,7 +74,7 @@ public record TableStart(
             && cells.stream().noneMatch(Numbers::isNumber)
             && cells.stream().anyMatch(hints::expects)
             && cells.stream().anyMatch(hints::isMeasurement)) {
-          TableStart later = after(file, table, hints, i, checkCancelled);
+          TableStart later = readSkipping(file, table, hints, i, checkCancelled);
           return later.hasKnownHeader(hints) && isTitleOf(later, hints) ? later : this;
         }
       }
@@ -100,7 +100,7 @@ public record TableStart(
   }
 
   /// The start of a table whose title has at least `skipped` rows.
-  private static TableStart after(
+  private static TableStart readSkipping(
       String file, Rows.Opener table, HeaderHints hints, int skipped, Runnable checkCancelled)
       throws IOException {
     List<Rows.Line> rows = new ArrayList<>();
@@ -271,8 +271,8 @@ public record TableStart(
     int header() {
       int best = -1;
       int bestScore = 0;
-      for (int i = 0, data = 0; i < dataStart; data += isData(i++) ? 1 : 0) {
-        int score = isUnits(i) && best == i - 1 ? 0 : score(i, data > 0);
+      for (int i = 0, dataRowsSeen = 0; i < dataStart; dataRowsSeen += isData(i++) ? 1 : 0) {
+        int score = isUnits(i) && best == i - 1 ? 0 : score(i, dataRowsSeen > 0);
         boolean tiesAndIsLater =
             score == bestScore && score > 0 && valueColumn >= 0 && best < dataStart;
         if (score > bestScore || tiesAndIsLater) {
@@ -310,13 +310,13 @@ public record TableStart(
       }
       boolean expected = names.stream().anyMatch(hints::expects);
       boolean lastBeforeData = row + 1 == dataStart;
-      boolean numbered =
+      boolean hasNumberedColumns =
           expected
               && lastBeforeData
               && cells.size() == rowCells
               && names.stream().allMatch(name -> name.matches("\\d+") || !isValue(name));
       if (firstValue(names) >= 0) {
-        return numbered ? 1 : 0;
+        return hasNumberedColumns ? 1 : 0;
       }
       boolean wideEnough =
           filledWidth(cells) >= 2

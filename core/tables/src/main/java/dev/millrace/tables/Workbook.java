@@ -62,11 +62,11 @@ final class Workbook implements Rows.Opener {
       String file, byte[] content, Optional<String> decimalMark, Optional<String> sheet) {
     this.file = file;
     this.content =
-        parsing(() -> {
+        withParseErrors(() -> {
           checkUnpackedSize(content);
           return IsoDateCells.asTexts(content);
         });
-    this.formulasNotComputed = parsing(() -> asksToRecalculate(content));
+    this.formulasNotComputed = withParseErrors(() -> asksToRecalculate(content));
     this.decimalMark = decimalMark;
     this.sheet = sheet;
   }
@@ -91,16 +91,16 @@ final class Workbook implements Rows.Opener {
   @Override
   public Rows open() {
     ReadableWorkbook book =
-        parsing(() ->
+        withParseErrors(() ->
             new ReadableWorkbook(
                 new ByteArrayInputStream(content), new ReadingOptions(true, true)));
-    Iterator<Row> rows = parsing(() -> choose(book).openStream().iterator());
+    Iterator<Row> rows = withParseErrors(() -> chooseSheet(book).openStream().iterator());
     return new Rows() {
       private int width;
 
       @Override
       public @Nullable Line next() {
-        return parsing(rows::hasNext) ? parsing(() -> line(rows.next())) : null;
+        return withParseErrors(rows::hasNext) ? withParseErrors(() -> line(rows.next())) : null;
       }
 
       // An xlsx file omits the empty cells at the end of a row, so pad each row to the widest so
@@ -168,7 +168,7 @@ final class Workbook implements Rows.Opener {
 
   /// Returns the configured sheet, or else the only sheet with at least two rows. If several
   /// qualify, it throws `AmbiguousFileException`, which asks the user to choose.
-  private Sheet choose(ReadableWorkbook book) throws IOException {
+  private Sheet chooseSheet(ReadableWorkbook book) throws IOException {
     List<Sheet> candidates = new ArrayList<>();
     for (Sheet one : book.getSheets().toList()) {
       try (Stream<Row> rows = one.openStream()) {
@@ -236,7 +236,7 @@ final class Workbook implements Rows.Opener {
 
   /// Runs a call to the xlsx library, which reports a damaged file with exceptions of many types,
   /// and converts those to one error for the user.
-  private <T> T parsing(Step<T> step) {
+  private <T> T withParseErrors(Step<T> step) {
     try {
       return step.run();
     } catch (UnreadableTableException | AmbiguousFileException e) {

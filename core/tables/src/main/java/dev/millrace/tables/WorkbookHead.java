@@ -58,8 +58,8 @@ public record WorkbookHead(List<List<String>> rows, List<String> sheets) {
     }
   }
 
-  private static List<String> cells(Row row, int most) {
-    return IntStream.range(0, Math.min(most, row.getCellCount()))
+  private static List<String> cells(Row row, int maxColumns) {
+    return IntStream.range(0, Math.min(maxColumns, row.getCellCount()))
         .mapToObj(i -> row.getOptionalCell(i).map(Workbook::text).orElse(""))
         .map(WorkbookHead::clipped)
         .toList();

@@ -52,7 +52,8 @@ public final class CommandLine {
       return status;
     } catch (UsageException e) {
       String why = String.valueOf(e.getMessage());
-      Session.printError(terminal, e.whole() ? why : prefix(name) + why + seeAlso(why, name));
+      Session.printError(
+          terminal, e.hasCompleteMessage() ? why : prefix(name) + why + seeAlso(why, name));
       return ExitStatus.WRONG_USAGE;
     } catch (MillraceException e) {
       return reportFailure(e, terminal, out);
@@ -98,7 +99,7 @@ public final class CommandLine {
       return ExitStatus.DONE;
     }
     if (!access.runsNodes() && NODE_COMMANDS.contains(name)) {
-      throw NodeAccess.needsNode(name);
+      throw NodeAccess.needsNodeError(name);
     }
     Arguments arguments = syntax.parse(words);
     try (Session session = new Session(terminal, access, out, arguments)) {
@@ -116,8 +117,10 @@ public final class CommandLine {
       command.run(arguments, session);
     } catch (MillraceException e) {
       String message = String.valueOf(e.getMessage());
-      String named = session.addMachineNames(message);
-      throw named.equals(message) ? e : new MillraceException(e.code(), named, e);
+      String withMachineNames = session.addMachineNames(message);
+      throw withMachineNames.equals(message)
+          ? e
+          : new MillraceException(e.code(), withMachineNames, e);
     }
   }
 
@@ -167,13 +170,13 @@ public final class CommandLine {
   private static int reportFailure(
       MillraceException failure, Terminal terminal, StandardOutput out) {
     out.flushQuietly(); // The output so far comes before the message.
-    MillraceException named = out.failure().orElse(failure);
-    if (BrokenPipe.is(named)) {
+    MillraceException reported = out.failure().orElse(failure);
+    if (BrokenPipe.isCauseOf(reported)) {
       return ExitStatus.READER_GONE;
     }
-    Session.printError(terminal, String.valueOf(named.getMessage()));
-    FailureLog.print(named, terminal);
-    printStackTraceIfDebugging(named, terminal);
+    Session.printError(terminal, String.valueOf(reported.getMessage()));
+    FailureLog.print(reported, terminal);
+    printStackTraceIfDebugging(reported, terminal);
     return ExitStatus.FAILED;
   }
 

@@ -21,9 +21,9 @@ final class CommandPages {
   /// Describes all commands and this machine's programs, for the man page and the completion
   /// scripts. A shell loads those scripts at startup, so this method doesn't wait for a cluster to
   /// list the programs of other nodes.
-  static Manual manual(Session session) {
+  static Manual buildManual(Session session) {
     List<CommandPage> commands =
         Commands.names().stream().map(name -> syntax(name).page()).toList();
-    return new Manual(commands, Syntax.common(), ProgramPages.ofThisMachine(session));
+    return new Manual(commands, Syntax.commonOptionLines(), ProgramPages.ofThisMachine(session));
   }
 }

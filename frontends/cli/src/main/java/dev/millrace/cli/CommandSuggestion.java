@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /// Suggests the command that the user probably meant when they typed an unknown one.
 final class CommandSuggestion {
   /// Commands of other tools, and the Millrace command that does the same.
-  private static final Map<String, String> OTHER_NAMES =
+  private static final Map<String, String> EQUIVALENT_COMMANDS =
       Map.ofEntries(
           Map.entry("list", "ls"),
           Map.entry("dir", "ls"),
@@ -51,8 +51,8 @@ final class CommandSuggestion {
       return ": it is a program: did you mean 'run " + typed + "'?";
     }
     List<String> all = Stream.concat(Commands.names().stream(), programs.stream()).toList();
-    return Optional.ofNullable(OTHER_NAMES.get(typed.toLowerCase(Locale.ROOT)))
-        .or(() -> SpellingSuggestion.of(typed, all))
+    return Optional.ofNullable(EQUIVALENT_COMMANDS.get(typed.toLowerCase(Locale.ROOT)))
+        .or(() -> SpellingSuggestion.closest(typed, all))
         .map(near -> Commands.names().contains(near) ? near : "run " + near)
         .map(near -> ": did you mean '" + near + "'?")
         .orElse("");

@@ -90,7 +90,7 @@ final class Commands {
   /// A heading in the command list, and the commands under it.
   record Category(String title, List<Summary> commands) {}
 
-  static final List<Category> SUBJECTS =
+  static final List<Category> CATEGORIES =
       List.of(
           new Category(
               "Files",
@@ -263,7 +263,7 @@ final class Commands {
 
   private static List<Summary> all() {
     List<Summary> all = new ArrayList<>();
-    for (Category category : SUBJECTS) {
+    for (Category category : CATEGORIES) {
       all.addAll(category.commands());
     }
     return all;

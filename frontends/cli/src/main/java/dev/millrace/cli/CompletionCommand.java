@@ -47,7 +47,7 @@ final class CompletionCommand implements Command {
     String typed = arguments.optionalWord(1).orElse("");
     switch (words.getFirst()) {
       case NAMES ->
-          names(typed, session).stream()
+          completeStoredName(typed, session).stream()
               .filter(name -> name.chars().noneMatch(Character::isISOControl))
               .forEach(session::line);
       case JOBS ->
@@ -57,7 +57,7 @@ final class CompletionCommand implements Command {
               .forEach(session::line);
       default -> {
         String shell = ValueParser.oneOf(ValueParser.WORD, words.getFirst(), "bash", "zsh");
-        Manual manual = CommandPages.manual(session);
+        Manual manual = CommandPages.buildManual(session);
         String script = shell.equals("zsh") ? ZshCompletion.of(manual) : BashCompletion.of(manual);
         session.line(script.stripTrailing());
       }
@@ -78,7 +78,7 @@ final class CompletionCommand implements Command {
 
   /// Returns the completions of a stored file's name: matching buckets, followed by a slash, or
   /// matching keys up to their next slash.
-  private static List<String> names(String typed, Session session) {
+  private static List<String> completeStoredName(String typed, Session session) {
     String scheme = ObjectName.SCHEME;
     if (typed.startsWith(scheme)) {
       return paths(typed.substring(scheme.length()), session).stream().map(scheme::concat).toList();

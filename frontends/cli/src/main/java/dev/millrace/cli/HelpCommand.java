@@ -41,7 +41,7 @@ final class HelpCommand implements Command {
       String today =
           LocalDate.ofInstant(Instant.ofEpochMilli(Clock.system().currentMillis()), ZoneOffset.UTC)
               .toString();
-      show(session, ManPage.of(CommandPages.manual(session), VersionCommand.version(), today));
+      show(session, ManPage.of(CommandPages.buildManual(session), VersionCommand.version(), today));
     } else if (words.isEmpty()) {
       show(session, overview());
     } else if (words.size() == 2 && words.getFirst().equals(RUN)) {
@@ -65,14 +65,14 @@ final class HelpCommand implements Command {
 
   /// The help page of a command.
   static String page(String name) {
-    return PageText.of(CommandPages.syntax(name).page(), Syntax.common());
+    return PageText.of(CommandPages.syntax(name).page(), Syntax.commonOptionLines());
   }
 
   private static String overview() {
     StringBuilder text =
         new StringBuilder(
             "Millrace stores files and runs programs on the machines where the data is.\n");
-    for (Commands.Category category : Commands.SUBJECTS) {
+    for (Commands.Category category : Commands.CATEGORIES) {
       text.append('\n').append(category.title()).append(":\n");
       for (Commands.Summary summary : category.commands()) {
         String call = summary.name() + " " + summary.arguments();
@@ -80,7 +80,7 @@ final class HelpCommand implements Command {
       }
     }
     return text.append("\nOptions for all commands:\n")
-        .append(PageText.of(Syntax.common()))
+        .append(PageText.of(Syntax.commonOptionLines()))
         .append(
             "\nRun 'millrace help COMMAND' for help with a command, or 'millrace run' to list the programs.\nYou can write the name of a stored file as BUCKET/KEY or mr://BUCKET/KEY.")
         .toString();

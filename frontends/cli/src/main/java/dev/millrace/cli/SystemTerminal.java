@@ -71,12 +71,12 @@ final class SystemTerminal implements Terminal.Interrupts {
   }
 
   @Override
-  public Terminal.Registration insteadOfNext(Runnable action) {
+  public Terminal.Registration interceptNextCtrlC(Runnable action) {
     return FirstInterrupt.interceptOnce("INT", action);
   }
 
   @Override
-  public Terminal.Registration insteadOfTermination(Runnable action) {
+  public Terminal.Registration interceptNextTermination(Runnable action) {
     Terminal.Registration terminate = FirstInterrupt.interceptOnce("TERM", action);
     Terminal.Registration hangUp = FirstInterrupt.interceptOnce("HUP", action);
     return () -> {

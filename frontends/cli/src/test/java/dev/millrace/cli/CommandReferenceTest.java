@@ -31,7 +31,7 @@ final class CommandReferenceTest {
 
   @Test
   void theReferencePageIsUpToDate() throws IOException {
-    for (Commands.Category category : Commands.SUBJECTS) {
+    for (Commands.Category category : Commands.CATEGORIES) {
       String links =
           category.commands().stream()
               .map(command -> "[%1$s](#millrace-%1$s)".formatted(command.name()))
@@ -39,8 +39,8 @@ final class CommandReferenceTest {
       page.append("| %s | %s |\n".formatted(category.title(), links));
     }
     page.append("\n## Options for all commands\n");
-    options(Syntax.common());
-    for (Commands.Category category : Commands.SUBJECTS) {
+    options(Syntax.commonOptionLines());
+    for (Commands.Category category : Commands.CATEGORIES) {
       page.append("\n## ").append(category.title()).append('\n');
       category.commands().forEach(command -> command(CommandPages.syntax(command.name()).page()));
     }

@@ -79,7 +79,7 @@ final class GeneratedPagesTest {
     for (String name : Commands.names()) {
       Set<String> expected = new HashSet<>();
       CommandPages.syntax(name).page().options().forEach(one -> expected.add(one.longName()));
-      Syntax.common().forEach(one -> expected.add(one.longName()));
+      Syntax.commonOptionLines().forEach(one -> expected.add(one.longName()));
       assertThat(new HashSet<>(completed("millrace " + name + " --"))).isEqualTo(expected);
     }
   }

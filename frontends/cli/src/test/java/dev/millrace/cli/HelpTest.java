@@ -24,7 +24,7 @@ final class HelpTest {
   @Test
   void everyCommandHasAPageWithItsOptionsAndCommonOnesAreExplainedOnce() {
     String overview = shell.run("help").out();
-    for (OptionLine common : Syntax.common()) {
+    for (OptionLine common : Syntax.commonOptionLines()) {
       assertThat(overview).contains(common.label());
       assertThat(overview.replaceAll("\\s+", " ")).contains(common.text());
     }
@@ -35,7 +35,7 @@ final class HelpTest {
       for (OptionLine option : CommandPages.syntax(name).page().options()) {
         assertThat(page).contains(option.label());
       }
-      for (OptionLine common : Syntax.common()) {
+      for (OptionLine common : Syntax.commonOptionLines()) {
         assertThat(page).contains(common.longName());
         assertThat(page.replaceAll("\\s+", " ")).doesNotContain(common.text());
       }

@@ -111,7 +111,7 @@ public final class Shell implements NodeAccess, Terminal.Interrupts {
   }
 
   @Override
-  public Terminal.Registration insteadOfNext(Runnable action) {
+  public Terminal.Registration interceptNextCtrlC(Runnable action) {
     diverted.set(Optional.of(action));
     return () -> diverted.set(Optional.empty());
   }
@@ -224,7 +224,7 @@ public final class Shell implements NodeAccess, Terminal.Interrupts {
   }
 
   @Override
-  public <T> Optional<T> atMember(Path home, Function<Admin, T> call) {
+  public <T> Optional<T> callAtLocalMember(Path home, Function<Admin, T> call) {
     return Optional.empty();
   }
 

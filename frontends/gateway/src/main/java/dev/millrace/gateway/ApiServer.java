@@ -44,7 +44,10 @@ public final class ApiServer implements AutoCloseable {
   ///   empty if it can
   /// @throws dev.millrace.base.MillraceException UNAVAILABLE if the address cannot be bound
   public static ApiServer start(
-      ApiConfig config, Access access, List<Route> pages, Supplier<Optional<String>> notReady) {
+      ApiConfig config,
+      Access access,
+      List<Route> pages,
+      Supplier<Optional<String>> notReadyReason) {
     ApiMetrics metrics = new ApiMetrics(access.as(Caller.HOME));
     var authenticator = new RequestAuthenticator(config.token(), access);
     var table = new RouteTable(authenticator, access);
@@ -61,13 +64,14 @@ public final class ApiServer implements AutoCloseable {
                 it.jobs(),
                 json -> JobJson.request(json, it.files()),
                 large,
-                (exchange, key) -> access.idempotentJobs(authenticator.of(exchange), key)));
+                (exchange, key) ->
+                    access.idempotentJobs(authenticator.authenticate(exchange), key)));
     table.add(SIGNED_IN, JobLogRoutes.ROUTES, it -> new JobLogRoutes(it.jobs(), it.files()));
     table.add(SIGNED_IN, SqlRoutes.ROUTES, it -> new SqlRoutes(it.jobs()));
     table.add(ADMINISTRATOR, AdminRoutes.ROUTES, it -> new AdminRoutes(it.admin()));
     table.add(ADMINISTRATOR, ClusterRoutes.ROUTES, it -> new ClusterRoutes(it.admin().cluster()));
     CompletableFuture<HttpServer> started = new CompletableFuture<>();
-    var health = new HealthRoutes(notReady, metrics, () -> started.join().connections());
+    var health = new HealthRoutes(notReadyReason, metrics, () -> started.join().connections());
     table.add(ANYONE, HealthRoutes.PROBES, _ -> health);
     table.add(ADMINISTRATOR, HealthRoutes.ROUTES, _ -> health);
     Operations.all().forEach(operation -> table.add(operation));
@@ -75,7 +79,7 @@ public final class ApiServer implements AutoCloseable {
     List<ApiRoute> routes = table.routes();
     List<Route> served =
         Stream.concat(routes.stream().map(ApiRoute::route), pages.stream()).toList();
-    Router router = new Router(served, authenticator::of, Json::error);
+    Router router = new Router(served, authenticator::authenticate, Json::error);
     HttpConfig http = config.http();
     var guard = new CsrfGuard(config, router);
     try {

@@ -81,7 +81,7 @@ final class CsrfGuard implements HttpHandler {
       return;
     }
     Optional<String> origin = exchange.header("Origin");
-    if (origin.isPresent() && !isOwn(origin.get(), authority, exchange.secure())) {
+    if (origin.isPresent() && !isOwnOrigin(origin.get(), authority, exchange.secure())) {
       throw fromAnotherSite("origin '" + Text.printable(origin.get()) + "'");
     }
     if (READ_METHODS.contains(exchange.method())) {
@@ -100,7 +100,7 @@ final class CsrfGuard implements HttpHandler {
 
   /// Returns whether an origin is this node's own. An HTTPS origin is accepted even on a plain
   /// connection, because the request may have passed through a TLS proxy that isn't configured.
-  private boolean isOwn(String origin, String authority, boolean secure) {
+  private boolean isOwnOrigin(String origin, String authority, boolean secure) {
     return origin.equalsIgnoreCase("https://" + authority)
         || (!secure && origin.equalsIgnoreCase("http://" + authority))
         || site.url().filter(url -> origin.equalsIgnoreCase(Url.of(url).origin())).isPresent();

@@ -32,14 +32,14 @@ record CustomRoute<G>(RouteSchema schema, Handler<G> handler) {
 
   /// Converts this declaration to a route that a router can serve.
   ///
-  /// @param open whether the route needs no authentication
+  /// @param isPublic whether the route needs no authentication
   /// @param group returns the route group for a request's caller, or throws if the caller isn't
   ///   allowed
-  Route toRoute(boolean open, Function<Exchange, G> group) {
+  Route toRoute(boolean isPublic, Function<Exchange, G> group) {
     return new Route(
         schema.method(),
         schema.template(),
-        open,
+        isPublic,
         schema.queryNames(),
         (exchange, path) -> handler.handle(group.apply(exchange), exchange, path));
   }

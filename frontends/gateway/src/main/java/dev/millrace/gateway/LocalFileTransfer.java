@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
 final class LocalFileTransfer {
   private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private static final TimedFileOpener OPENING = new TimedFileOpener(Duration.ofSeconds(2));
+  private static final TimedFileOpener FILE_OPENER = new TimedFileOpener(Duration.ofSeconds(2));
 
   private final Exchange exchange;
   private final SharedFile file;
@@ -66,11 +66,11 @@ final class LocalFileTransfer {
           "header " + ApiNames.SHARED_FILE + ": not '" + ApiNames.NAMED_LATER + "': send that");
     }
     exchange.announce(headers);
-    byte[] named = exchange.body(SharedFile.FIELD_CHARS);
-    return named.length == 0
+    byte[] fileField = exchange.body(SharedFile.FIELD_CHARS);
+    return fileField.length == 0
         ? Optional.empty()
         : Optional.of(
-            new LocalFileTransfer(exchange, SharedFile.parse(new String(named, US_ASCII))));
+            new LocalFileTransfer(exchange, SharedFile.parse(new String(fileField, US_ASCII))));
   }
 
   private static Optional<String> sharedFileHeader(Exchange exchange) {
@@ -123,7 +123,7 @@ final class LocalFileTransfer {
               .formatted(ApiNames.SHARED_FILE));
     }
     move(
-        OPENING.open(file, StandardOpenOption.READ),
+        FILE_OPENER.open(file, StandardOpenOption.READ),
         (channel, progress) ->
             new TransferLine.Done(files.put(request, new Source(channel, request, progress))));
   }
@@ -135,7 +135,7 @@ final class LocalFileTransfer {
   boolean get(OpenObject object) {
     FileChannel opened;
     try {
-      opened = OPENING.open(file, StandardOpenOption.WRITE);
+      opened = FILE_OPENER.open(file, StandardOpenOption.WRITE);
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.INVALID_ARGUMENT) {
         throw e;
@@ -176,8 +176,8 @@ final class LocalFileTransfer {
       this.out = out;
     }
 
-    void send(TransferLine told) throws IOException {
-      out.write(told.line());
+    void send(TransferLine transferLine) throws IOException {
+      out.write(transferLine.line());
       out.flush();
     }
 

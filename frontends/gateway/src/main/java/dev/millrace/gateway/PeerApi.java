@@ -37,8 +37,8 @@ public final class PeerApi implements HttpHandler {
     this.ownRoutes = router(CustomRoute.boundTo(new AdminRoutes(localAdmin), AdminRoutes.ROUTES));
   }
 
-  /// Starts serving the leader's routes, until [#follow] is called.
-  public void lead(ClusterAdmin cluster) {
+  /// Starts serving the leader's routes, until [#stopLeaderRoutes] is called.
+  public void startLeaderRoutes(ClusterAdmin cluster) {
     List<Route> routes =
         new ArrayList<>(CustomRoute.boundTo(new ClusterRoutes(cluster), ClusterRoutes.ROUTES));
     routes.addAll(CustomRoute.boundTo(new AdminRoutes(localAdmin), AdminRoutes.ROUTES));
@@ -46,21 +46,21 @@ public final class PeerApi implements HttpHandler {
   }
 
   /// Stops serving the leader's routes.
-  public void follow() {
+  public void stopLeaderRoutes() {
     leaderRoutes = null;
   }
 
-  /// Starts serving the primary balancer's routes, until [#resign] is called.
+  /// Starts serving the primary balancer's routes, until [#stopBalancerRoutes] is called.
   ///
   /// @param leaseIsValid checked for each request, to tell whether the balancer's lease is still
   ///   valid
-  public void balance(PrimaryJobs jobs, BooleanSupplier leaseIsValid) {
+  public void startBalancerRoutes(PrimaryJobs jobs, BooleanSupplier leaseIsValid) {
     HttpHandler routes = router(JobRoutes.ofPrimary(jobs));
     balancerRoutes = () -> leaseIsValid.getAsBoolean() ? Optional.of(routes) : Optional.empty();
   }
 
   /// Stops serving the primary balancer's routes.
-  public void resign() {
+  public void stopBalancerRoutes() {
     balancerRoutes = Optional::empty;
   }
 

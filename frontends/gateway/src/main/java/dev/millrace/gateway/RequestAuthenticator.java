@@ -27,7 +27,7 @@ final class RequestAuthenticator {
   /// confidential connection, meaning HTTPS or a direct connection from this machine.
   ///
   /// @throws MillraceException UNAUTHENTICATED
-  Caller of(Exchange exchange) {
+  Caller authenticate(Exchange exchange) {
     Optional<String> header = exchange.header("Authorization");
     if (header.filter(administratorToken.get()::shownBy).isPresent()) {
       return Caller.HOME.from(exchange.clientAddress());

@@ -115,7 +115,7 @@ final class RouteTable {
     Caller caller =
         permission == Permission.ANYONE
             ? Caller.anonymous(exchange.clientAddress())
-            : authenticator.of(exchange);
+            : authenticator.authenticate(exchange);
     permission.check(caller, what);
     return access.as(caller);
   }

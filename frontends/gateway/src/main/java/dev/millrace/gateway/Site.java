@@ -31,11 +31,12 @@ public record Site(
     if (url.isPresent()) {
       return url.get();
     }
-    boolean everywhere = Hosts.literal(host).filter(InetAddress::isAnyLocalAddress).isPresent();
+    boolean listensOnAllAddresses =
+        Hosts.literal(host).filter(InetAddress::isAnyLocalAddress).isPresent();
     String shown = host;
     if (!names.isEmpty() && !Hosts.isLoopback(host)) {
       shown = names.getFirst();
-    } else if (everywhere) {
+    } else if (listensOnAllAddresses) {
       shown = HostNames.mainAddress();
     }
     boolean plain = plainHttp && Hosts.isLoopback(shown);

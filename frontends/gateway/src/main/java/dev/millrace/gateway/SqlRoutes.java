@@ -64,7 +64,7 @@ final class SqlRoutes {
           withRows(
                   RouteSchema.of(
                       "get-query-rows", "GET /sql/{job}", "Returns the rows of an earlier query"))
-              .handledBy(SqlRoutes::resume));
+              .handledBy(SqlRoutes::getRows));
 
   private final Jobs jobs;
 
@@ -97,7 +97,7 @@ final class SqlRoutes {
     respondWithRows(exchange, jobs.submit(SqlRequests.read(exchange, format)), waitMillis, format);
   }
 
-  private void resume(Exchange exchange, Map<String, String> path) {
+  private void getRows(Exchange exchange, Map<String, String> path) {
     JobProgress progress = jobs.progress(JobId.parse(path.getOrDefault("job", "")));
     Query query =
         Query.of(progress.job().spec().program())
@@ -135,8 +135,8 @@ final class SqlRoutes {
   }
 
   private void respondWithRows(
-      Exchange exchange, JobProgress begun, Optional<Long> waitMillis, ResultFormat format) {
-    JobProgress last = await(begun, waitMillis);
+      Exchange exchange, JobProgress initial, Optional<Long> waitMillis, ResultFormat format) {
+    JobProgress last = await(initial, waitMillis);
     JobId id = last.job().id();
     if (!last.job().state().ended()) {
       exchange.respond(Response.of(202, ApiNames.JSON, JobJson.of(last).bytes()));
@@ -156,16 +156,16 @@ final class SqlRoutes {
         200, headers, OptionalLong.of(ended.outputBytes()), body -> jobs.output(id, body));
   }
 
-  private JobProgress await(JobProgress begun, Optional<Long> waitMillis) {
+  private JobProgress await(JobProgress initial, Optional<Long> waitMillis) {
     long startNanos = Clock.system().nanoTime();
-    JobProgress progress = begun;
+    JobProgress progress = initial;
     while (!progress.job().state().ended()) {
       long waited = TimeUnit.NANOSECONDS.toMillis(Clock.system().nanoTime() - startNanos);
       long left = waitMillis.isPresent() ? waitMillis.get() - waited : ApiNames.POLL_MILLIS;
       if (left <= 0) {
         break;
       }
-      progress = jobs.await(begun.job().id(), progress.revision(), Duration.ofMillis(left));
+      progress = jobs.await(initial.job().id(), progress.revision(), Duration.ofMillis(left));
     }
     return progress;
   }
@@ -210,12 +210,12 @@ final class SqlRoutes {
   /// omitted and counted.
   private static Map<String, String> notes(List<String> notes) {
     List<String> sent = new ArrayList<>();
-    int room = NOTES_CHARS;
+    int charsLeft = NOTES_CHARS;
     for (String note : notes) {
       String json = note.chars().mapToObj(SqlRoutes::escaped).collect(joining("", "\"", "\""));
-      if (json.length() < room) {
+      if (json.length() < charsLeft) {
         sent.add(json);
-        room -= json.length() + 1;
+        charsLeft -= json.length() + 1;
       }
     }
     Map<String, String> headers = new HashMap<>();

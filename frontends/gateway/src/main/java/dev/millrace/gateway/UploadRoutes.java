@@ -68,18 +68,18 @@ final class UploadRoutes {
                   ResponseSchema.of(CREATED, "Done")
                       .withHeaders(PROGRESS_HEADERS)
                       .withHeaders(List.of("Location")))
-              .handledBy(checked((routes, exchange, _) -> routes.create(exchange))),
+              .handledBy(withTusHandling((routes, exchange, _) -> routes.create(exchange))),
           tus("get-upload", "GET /uploads/{id}", "Returns the offset at which to resume an upload")
               .responds(STATE)
-              .handledBy(checked((routes, _, id) -> routes.status(id))),
+              .handledBy(withTusHandling((routes, _, id) -> routes.status(id))),
           tus("append-upload", "PATCH /uploads/{id}", "Appends data to an upload")
               .requiredHeader("Upload-Offset", long.class, OFFSET)
               .takes(Body.bytes(BYTES_TYPE))
               .responds(ResponseSchema.of(NO_CONTENT, "Done").withHeaders(PROGRESS_HEADERS))
-              .handledBy(checked(UploadRoutes::append)),
+              .handledBy(withTusHandling(UploadRoutes::append)),
           tus("cancel-upload", "DELETE /uploads/{id}", "Aborts an upload and frees its data")
               .respondsNoContent()
-              .handledBy(checked((routes, _, id) -> routes.cancel(id))),
+              .handledBy(withTusHandling((routes, _, id) -> routes.cancel(id))),
           tus(
                   "override-upload-method",
                   "POST /uploads/{id}",
@@ -89,7 +89,7 @@ final class UploadRoutes {
               .takes(Body.bytes(BYTES_TYPE))
               .responds(STATE)
               .responds(ResponseSchema.of(NO_CONTENT, "Done").withHeaders(PROGRESS_HEADERS))
-              .handledBy(checked(UploadRoutes::overridden)));
+              .handledBy(withTusHandling(UploadRoutes::overridden)));
 
   private interface Action {
     Response run(UploadRoutes routes, Exchange exchange, String id);
@@ -108,7 +108,7 @@ final class UploadRoutes {
 
   /// Wraps an action to check the tus protocol version, and to add the tus headers to every
   /// response, including failures.
-  private static CustomRoute.Handler<UploadRoutes> checked(Action action) {
+  private static CustomRoute.Handler<UploadRoutes> withTusHandling(Action action) {
     return (routes, exchange, path) -> {
       Response response;
       try {

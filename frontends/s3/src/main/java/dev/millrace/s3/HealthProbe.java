@@ -20,7 +20,7 @@ public enum HealthProbe {
   /// object in a bucket named `minio`.
   static Optional<HealthProbe> of(S3Request request) {
     if (!request.bucket().equals("minio")
-        || !request.reads()
+        || !request.isReadOnly()
         || request.header("authorization").isPresent()
         || request.parameters().keySet().stream().anyMatch(name -> name.endsWith("Signature"))) {
       return Optional.empty();

@@ -48,7 +48,7 @@ final class RequestFilter {
   private static final Pattern ESSENTIAL_TO_NEW_VERSIONS =
       Pattern.compile("x-amz-(server-side-encryption.*|object-lock-.*|copy-source-range)");
 
-  private static final Set<String> ABSENT_WHEN_EMPTY =
+  private static final Set<String> PARAMETERS_IGNORED_WHEN_EMPTY =
       Set.of(
           "versionId",
           "partNumber",
@@ -77,7 +77,7 @@ final class RequestFilter {
             sent.key(),
             parameters(sent),
             headers(sent, operation));
-    if (!request.reads()) {
+    if (!request.isReadOnly()) {
       checkWriteParameters(request, operation);
     }
     return request;
@@ -86,7 +86,8 @@ final class RequestFilter {
   private static Map<String, String> parameters(S3Request request) {
     Map<String, String> kept = new HashMap<>(request.parameters());
     kept.entrySet()
-        .removeIf(it -> it.getValue().isEmpty() && ABSENT_WHEN_EMPTY.contains(it.getKey()));
+        .removeIf(
+            it -> it.getValue().isEmpty() && PARAMETERS_IGNORED_WHEN_EMPTY.contains(it.getKey()));
     return kept;
   }
 
@@ -101,7 +102,7 @@ final class RequestFilter {
           if (value.isEmpty() && !KEPT_WHEN_EMPTY.matcher(name).matches()) {
             kept.remove(name);
           } else if (!COMMON_HEADERS.contains(name) && !operation.supportsHeader(name)) {
-            if ((!request.reads() && ESSENTIAL_TO_WRITES.matcher(name).matches())
+            if ((!request.isReadOnly() && ESSENTIAL_TO_WRITES.matcher(name).matches())
                 || (operation.describesNewVersion()
                     && ESSENTIAL_TO_NEW_VERSIONS.matcher(name).matches())) {
               throw S3Exception.notImplemented(
@@ -119,7 +120,7 @@ final class RequestFilter {
       throw S3Exception.notImplemented("Unpacking an uploaded archive (snowball)");
     }
 
-    if (request.reads()
+    if (request.isReadOnly()
         && request.flag("x-minio-extract")
         && (request.key() + request.parameter("prefix").orElse("")).contains(".zip/")) {
       throw S3Exception.notImplemented("Reading inside a ZIP archive");

@@ -132,9 +132,9 @@ final class S3Handler implements HttpHandler {
   private String operationName(S3Request request) {
     if (HealthProbe.of(request).isPresent()) {
       return "Health";
-    } else if (Sts.isFor(request)) {
+    } else if (Sts.isStsRequest(request)) {
       return "Sts";
-    } else if (AdminApi.isFor(request)) {
+    } else if (AdminApi.isAdminRequest(request)) {
       return "Admin";
     } else if (request.method().equals("OPTIONS")) {
       return "Preflight";
@@ -154,11 +154,11 @@ final class S3Handler implements HttpHandler {
       exchange.respond(new Response(status, responseHeaders, new byte[0]));
       return;
     }
-    if (Sts.isFor(sent)) {
+    if (Sts.isStsRequest(sent)) {
       sts.respond(exchange, sent, responseHeaders.getOrDefault(REQUEST_ID, ""));
       return;
     }
-    if (AdminApi.isFor(sent)) {
+    if (AdminApi.isAdminRequest(sent)) {
       admin.handle(exchange, sent);
       return;
     }
@@ -183,7 +183,7 @@ final class S3Handler implements HttpHandler {
           signer.requireSigned(
               RequestFilter.apply(withQueryHeaders, operation),
               name ->
-                  Acls.isHeader(name)
+                  Acls.isAclHeader(name)
                       && !operation.subresource().equals("acl")
                       && access.ignoresAcls(
                           signer.caller(), new BucketName(withQueryHeaders.bucket())));

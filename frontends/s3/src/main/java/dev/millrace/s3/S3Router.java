@@ -61,7 +61,7 @@ final class S3Router {
       return "";
     }
     return request.parameters().keySet().stream()
-        .filter(name -> Subresources.selects(request, name))
+        .filter(name -> Subresources.selectsOperation(request, name))
         .filter(name -> !name.equals("list-type") || "2".equals(request.parameters().get(name)))
         .collect(Collectors.joining("&"));
   }

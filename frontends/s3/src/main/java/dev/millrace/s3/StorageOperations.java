@@ -26,7 +26,7 @@ final class StorageOperations {
   /// this header and the KMS key header so that their handler can reject them.
   private static final String ENCRYPTION = "x-amz-server-side-encryption";
 
-  private static final String KEY_NAME = ENCRYPTION + "-aws-kms-key-id";
+  private static final String KMS_KEY_ID = ENCRYPTION + "-aws-kms-key-id";
   private static final String CUSTOMER_KEY = Encryptions.CUSTOMER + "*";
 
   private StorageOperations() {}
@@ -123,13 +123,13 @@ final class StorageOperations {
             "PUT /bucket/key",
             S3Action.PUT_OBJECT,
             ObjectWrites::put,
-            NewObjects.headers("x-amz-checksum-algorithm")),
+            NewObjects.supportedHeaders("x-amz-checksum-algorithm")),
         operation(
             "CopyObject",
             "PUT /bucket/key copy",
             S3Action.PUT_OBJECT,
             ObjectWrites::copy,
-            NewObjects.headers(
+            NewObjects.supportedHeaders(
                 "x-amz-copy-source",
                 "x-amz-copy-source-if-*",
                 "x-amz-copy-source-server-*",
@@ -145,7 +145,7 @@ final class StorageOperations {
             "x-amz-checksum-mode",
             CUSTOMER_KEY,
             ENCRYPTION,
-            KEY_NAME),
+            KMS_KEY_ID),
         operation(
             "HeadObject",
             "HEAD /bucket/key",
@@ -154,7 +154,7 @@ final class StorageOperations {
             "x-amz-checksum-mode",
             CUSTOMER_KEY,
             ENCRYPTION,
-            KEY_NAME),
+            KMS_KEY_ID),
         operation(
             "GetObjectAttributes",
             "GET /bucket/key?attributes",
@@ -184,7 +184,7 @@ final class StorageOperations {
             "POST /bucket/key?uploads",
             S3Action.PUT_OBJECT,
             Multiparts::create,
-            NewObjects.headers("x-amz-checksum-algorithm", "x-amz-checksum-type")),
+            NewObjects.supportedHeaders("x-amz-checksum-algorithm", "x-amz-checksum-type")),
         operation(
             "UploadPart",
             "PUT /bucket/key?uploadId",
@@ -192,7 +192,7 @@ final class StorageOperations {
             Multiparts::putPart,
             CUSTOMER_KEY,
             ENCRYPTION,
-            KEY_NAME,
+            KMS_KEY_ID,
             "x-amz-checksum-algorithm"),
         operation(
             "UploadPartCopy",
@@ -212,7 +212,7 @@ final class StorageOperations {
             "x-amz-object-lock-*",
             "x-amz-checksum-algorithm",
             ENCRYPTION,
-            KEY_NAME),
+            KMS_KEY_ID),
         operation(
             "AbortMultipartUpload",
             "DELETE /bucket/key?uploadId",

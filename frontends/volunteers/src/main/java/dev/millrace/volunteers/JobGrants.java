@@ -32,7 +32,7 @@ final class JobGrants {
   }
 
   /// Wraps a source of task data. Whenever the source is opened for a task order, the order's job,
-  /// priority and input buckets are recorded for `require`.
+  /// priority and input buckets are recorded for `requireVolunteersAllowed`.
   TaskData.Source recordingOrders(TaskData.Source data) {
     return new TaskData.Source() {
       @Override
@@ -67,7 +67,7 @@ final class JobGrants {
   /// now.
   ///
   /// @return the job's priority
-  Priority require(JobId job) {
+  Priority requireVolunteersAllowed(JobId job) {
     Grant grant =
         grants
             .get(job)

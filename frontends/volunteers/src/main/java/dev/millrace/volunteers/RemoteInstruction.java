@@ -19,17 +19,17 @@ import java.util.List;
 /// PC. The gateway runs it like any other instruction, and it sends each piece (one task's share of
 /// the input) to the volunteer through [RemoteTasks].
 ///
-/// @param own this node's implementation of the instruction, which parses the arguments and decides
-///   what a volunteer may see
-record RemoteInstruction(Instruction own, RemoteTasks tasks) implements Instruction {
+/// @param local this node's implementation of the instruction, which parses the arguments and
+///   decides what a volunteer may see
+record RemoteInstruction(Instruction local, RemoteTasks tasks) implements Instruction {
   @Override
   public InstructionInfo info() {
-    return own.info();
+    return local.info();
   }
 
   @Override
   public long semantics() {
-    return own.semantics();
+    return local.semantics();
   }
 
   @Override
@@ -39,7 +39,7 @@ record RemoteInstruction(Instruction own, RemoteTasks tasks) implements Instruct
 
   @Override
   public Call parse(List<String> arguments) {
-    Call call = own.parse(arguments);
+    Call call = local.parse(arguments);
     return new Call() {
       @Override
       public Split split() {

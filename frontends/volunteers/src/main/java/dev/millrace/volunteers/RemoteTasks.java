@@ -36,7 +36,7 @@ final class RemoteTasks {
   /// How often a running task checks again that its input buckets still allow volunteers.
   private static final long PERMISSION_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+  static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final long MAX_TASK_NANOS = TimeUnit.HOURS.toNanos(1);
   private static final int MAX_COUNTERS = 64;
   private static final int MESSAGE_CHARS = 200;
@@ -56,7 +56,7 @@ final class RemoteTasks {
   }
 
   /// How many tasks have begun.
-  long begun() {
+  long startedCount() {
     return attempts.get();
   }
 
@@ -81,7 +81,7 @@ final class RemoteTasks {
       OutputStream output,
       TaskContext context)
       throws IOException {
-    Priority priority = grants.require(context.job());
+    Priority priority = grants.requireVolunteersAllowed(context.job());
     long attempt = attempts.incrementAndGet();
     var task = new Served(input, output, context);
     List<Packet.Part> parts =
@@ -99,7 +99,7 @@ final class RemoteTasks {
               priority,
               program,
               arguments,
-              context.inputs(),
+              context.inputCount(),
               parts,
               library));
       Bytes state = task.serve();
@@ -148,7 +148,7 @@ final class RemoteTasks {
           case Packet.Read read -> send(new Packet.Data(read.attempt(), read(read)));
           case Packet.Output part -> write(part);
           case Packet.Result result when result.counters().size() <= MAX_COUNTERS -> {
-            result.counters().forEach(context::add);
+            result.counters().forEach(context::addToCounter);
             return Bytes.copyOf(result.state());
           }
           case Packet.Result _ -> throw failure("its result has too many counters");
@@ -179,11 +179,11 @@ final class RemoteTasks {
     private void requireMayContinue() {
       context.check();
       long now = clock.nanoTime();
-      if (now - lastPacketNanos >= SILENCE_NANOS || now - beganNanos >= MAX_TASK_NANOS) {
+      if (now - lastPacketNanos >= MAX_SILENCE_NANOS || now - beganNanos >= MAX_TASK_NANOS) {
         throw failure("it takes too long");
       }
       if (now - lastPermissionCheckNanos >= PERMISSION_CHECK_NANOS) {
-        grants.require(context.job());
+        grants.requireVolunteersAllowed(context.job());
         lastPermissionCheckNanos = now;
       }
     }
@@ -191,7 +191,7 @@ final class RemoteTasks {
     void send(Packet packet) {
       do {
         requireMayContinue();
-      } while (!channel.awaitRoom(CHECK_MILLIS));
+      } while (!channel.awaitWindowSpace(CHECK_MILLIS));
       channel.send(packet);
     }
 

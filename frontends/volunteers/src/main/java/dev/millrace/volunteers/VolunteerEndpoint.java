@@ -154,7 +154,7 @@ public final class VolunteerEndpoint implements Registration {
   private void remove(VolunteerSession session) {
     session.channel().abort();
     leaving.remove(session);
-    if (sessions.remove(session) && session.hasArrived()) {
+    if (sessions.remove(session) && session.hasSentHello()) {
       unreported.put(session.volunteer(), session);
     }
   }
@@ -162,24 +162,24 @@ public final class VolunteerEndpoint implements Registration {
   /// Ends the sessions of revoked or suspended volunteers, and updates the sessions' presence
   /// records in the catalog.
   private void syncWithCatalog() {
-    List<VolunteerSession> arrived =
+    List<VolunteerSession> greeted =
         Stream.concat(sessions.stream(), unreported.values().stream())
-            .filter(VolunteerSession::hasArrived)
+            .filter(VolunteerSession::hasSentHello)
             .toList();
-    if (arrived.isEmpty()) {
+    if (greeted.isEmpty()) {
       return;
     }
     Map<VolunteerId, VolunteerReputation> reputations = admin.records().reputations();
     Map<VolunteerId, Row<Presence>> presences = admin.records().presences();
-    for (VolunteerSession session : arrived) {
-      if (session.admit(Optional.ofNullable(reputations.get(session.volunteer())))) {
-        session.offer();
+    for (VolunteerSession session : greeted) {
+      if (session.endUnlessAllowed(Optional.ofNullable(reputations.get(session.volunteer())))) {
+        session.offerToBalancer();
         session.sendGatewayList(gateways);
       }
     }
-    for (VolunteerSession session : arrived) {
+    for (VolunteerSession session : greeted) {
       boolean gone = !sessions.contains(session);
-      Optional.ofNullable(presences.get(session.volunteer())).ifPresent(session::report);
+      Optional.ofNullable(presences.get(session.volunteer())).ifPresent(session::updatePresence);
       if (gone) {
         unreported.remove(session.volunteer(), session);
       }

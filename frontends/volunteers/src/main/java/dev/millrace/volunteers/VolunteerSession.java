@@ -41,7 +41,7 @@ final class VolunteerSession {
   /// computing or waiting for a CPU slot.
   static final int MAX_PLACES = 24;
 
-  private static final int PAUSE_CHARS = 100;
+  private static final int MAX_PAUSE_REASON_CHARS = 100;
 
   /// The dependencies that all sessions of a gateway share.
   ///
@@ -78,7 +78,7 @@ final class VolunteerSession {
   private long tasksSeen;
 
   @GuardedBy("this")
-  private List<GatewayAddress> gatewaysTold = List.of();
+  private List<GatewayAddress> lastSentGateways = List.of();
 
   VolunteerSession(Holder volunteer, String address, Parts parts) {
     this.volunteer = volunteer;
@@ -103,7 +103,7 @@ final class VolunteerSession {
     return channel.ended().isDone();
   }
 
-  boolean hasArrived() {
+  boolean hasSentHello() {
     return hello != null;
   }
 
@@ -111,7 +111,7 @@ final class VolunteerSession {
     if (packet instanceof Packet.Hello helloPacket && hello == null) {
       greet(helloPacket);
     } else if (packet instanceof Packet.Status(Optional<String> why) && hello != null) {
-      pauseReason = why.map(text -> Text.printable(text, PAUSE_CHARS));
+      pauseReason = why.map(text -> Text.printable(text, MAX_PAUSE_REASON_CHARS));
       if (why.isPresent()) {
         withdraw();
       }
@@ -135,8 +135,9 @@ final class VolunteerSession {
       end("its Millrace version doesn't match the cluster's: install the cluster's release", false);
     } else {
       try {
-        pauseReason = helloPacket.pause().map(text -> Text.printable(text, PAUSE_CHARS));
-        if (admit(Optional.ofNullable(parts.records().reputations().get(volunteer.id())))) {
+        pauseReason = helloPacket.pause().map(text -> Text.printable(text, MAX_PAUSE_REASON_CHARS));
+        if (endUnlessAllowed(
+            Optional.ofNullable(parts.records().reputations().get(volunteer.id())))) {
           parts
               .records()
               .recordConnection(
@@ -147,7 +148,7 @@ final class VolunteerSession {
                       pauseReason));
           channel.send(new Packet.Welcome(volunteer.name()));
           hello = helloPacket;
-          offer();
+          offerToBalancer();
           LOG.info("event=volunteer-joined name={} address={}", volunteer.name(), address);
         }
       } catch (MillraceException e) {
@@ -159,15 +160,16 @@ final class VolunteerSession {
   /// Returns the built-in instructions for which the volunteer has the same version as this node.
   private List<Instruction> compatibleInstructions(Packet.Hello helloPacket) {
     return parts.builtIn().all().stream()
-        .filter(own ->
-            Long.valueOf(own.semantics()).equals(helloPacket.programs().get(own.info().name())))
-        .<Instruction>map(own -> new RemoteInstruction(own, tasks))
+        .filter(builtIn ->
+            Long.valueOf(builtIn.semantics())
+                .equals(helloPacket.programs().get(builtIn.info().name())))
+        .<Instruction>map(builtIn -> new RemoteInstruction(builtIn, tasks))
         .toList();
   }
 
   /// Ends the session if the volunteer is revoked or suspended. Returns whether the session
   /// continues.
-  boolean admit(Optional<VolunteerReputation> reputation) {
+  boolean endUnlessAllowed(Optional<VolunteerReputation> reputation) {
     if (reputation.isEmpty()) {
       end("its token was revoked: ask an administrator for a new one", false);
     } else if (reputation.get().suspended()) {
@@ -179,7 +181,7 @@ final class VolunteerSession {
   }
 
   /// Offers the volunteer to the balancer, if it wants tasks and the gateway has capacity for them.
-  synchronized void offer() {
+  synchronized void offerToBalancer() {
     Packet.Hello helloPacket = hello;
     if (helloPacket == null
         || workerRegistration.isPresent()
@@ -226,8 +228,8 @@ final class VolunteerSession {
   }
 
   synchronized void sendGatewayList(List<GatewayAddress> gateways) {
-    if (hello != null && !gateways.equals(gatewaysTold)) {
-      gatewaysTold = gateways;
+    if (hello != null && !gateways.equals(lastSentGateways)) {
+      lastSentGateways = gateways;
       channel.send(new Packet.Gateways(gateways));
     }
   }
@@ -235,7 +237,7 @@ final class VolunteerSession {
   /// Updates the volunteer's presence record, or ends this session if a later one has replaced it.
   ///
   /// @param stored the presence record, read after this session was recorded
-  void report(Row<Presence> stored) {
+  void updatePresence(Row<Presence> stored) {
     if (!stored.value().session().equals(id)) {
       endAsReplaced();
       return;
@@ -256,8 +258,8 @@ final class VolunteerSession {
   }
 
   private synchronized Presence samplePresence(Packet.Hello helloPacket) {
-    boolean worked = !tasks.isEmpty() || tasks.begun() != tasksSeen;
-    tasksSeen = tasks.begun();
+    boolean worked = !tasks.isEmpty() || tasks.startedCount() != tasksSeen;
+    tasksSeen = tasks.startedCount();
     if (hasEnded()) {
       return presence(helloPacket, State.OFFLINE, Optional.empty());
     }

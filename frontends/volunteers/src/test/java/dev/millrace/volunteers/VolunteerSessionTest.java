@@ -73,7 +73,7 @@ final class VolunteerSessionTest {
 
       sendHello(session);
 
-      assertThat(session.hasArrived()).isTrue();
+      assertThat(session.hasSentHello()).isTrue();
       assertThat(session.channel().ended().getNow("")).contains("UNAVAILABLE");
       assertThat(places.availablePermits()).isEqualTo(10);
     }

@@ -48,7 +48,7 @@ public final class ClientEndpoint implements ClientService, Registration {
   /// delay disconnecting other clients whose keys were revoked.
   private final ExecutorService stopping = Executors.newVirtualThreadPerTaskExecutor();
 
-  /// @param keys looks up a client key by its public key, for [#withKey]
+  /// @param keys looks up a client key by its public key, for [#findByPublicKey]
   public ClientEndpoint(
       Function<Bytes, Optional<ClientKey>> keys,
       ClientFiles files,
@@ -60,7 +60,7 @@ public final class ClientEndpoint implements ClientService, Registration {
   }
 
   @Override
-  public Optional<ClientKey> withKey(Bytes publicKey) {
+  public Optional<ClientKey> findByPublicKey(Bytes publicKey) {
     return keys.apply(publicKey);
   }
 
@@ -82,7 +82,7 @@ public final class ClientEndpoint implements ClientService, Registration {
       DutyRun.idleUntil(connected);
     }
     for (ClientHandler handler : List.copyOf(handlers)) {
-      if (withKey(handler.key().publicKey()).isEmpty()) {
+      if (findByPublicKey(handler.key().publicKey()).isEmpty()) {
         handler.endSession(
             ErrorCode.UNAUTHENTICATED,
             "its key was revoked: get another with 'millrace clients add'");

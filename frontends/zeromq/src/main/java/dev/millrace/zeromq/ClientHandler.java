@@ -125,15 +125,15 @@ final class ClientHandler implements ClientService.Handler {
   private synchronized ForeignWorker register(ClientRequest.Idle offer) {
     ClientFiles.require(key, ClientRight.WORK);
     connection.requireOpen(); // Otherwise nobody would stop the worker.
-    ForeignWorker known = worker;
-    if (known == null) {
+    ForeignWorker registered = worker;
+    if (registered == null) {
       NodeId id = new NodeId(parts.ids().timeOrdered());
-      known = new ForeignWorker(id, key, offer, connection);
-      workerRegistration = parts.host().host(id, known);
-      worker = known;
+      registered = new ForeignWorker(id, key, offer, connection);
+      workerRegistration = parts.host().host(id, registered);
+      worker = registered;
       LOG.info("event=foreign-worker-joined worker={} key={} program={}", id, key.id(), key.name());
     }
-    return known;
+    return registered;
   }
 
   /// Stops the client's worker, and waits for its tasks to end. Call it after the session has

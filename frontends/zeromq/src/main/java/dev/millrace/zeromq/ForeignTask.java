@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 final class ForeignTask {
   private record Request(
-      ClientRequest.OfAttempt what, Encoding encoding, CompletableFuture<Message> response) {}
+      ClientRequest.OfAttempt clientRequest,
+      Encoding encoding,
+      CompletableFuture<Message> response) {}
 
   private final ClientRequest.Attempt attempt;
   private final String program;
@@ -85,8 +87,8 @@ final class ForeignTask {
   ///
   /// @throws MillraceException `CANCELLED` if the request is for another attempt, or if this
   ///   attempt has ended or ends with this request; `INVALID_RANGE` for an unknown input
-  Message handle(ClientRequest.OfAttempt what, Encoding encoding) {
-    Request next = new Request(what, encoding, new CompletableFuture<>());
+  Message handle(ClientRequest.OfAttempt clientRequest, Encoding encoding) {
+    Request next = new Request(clientRequest, encoding, new CompletableFuture<>());
     post(next);
     try {
       return next.response().join();
@@ -97,9 +99,9 @@ final class ForeignTask {
   }
 
   private synchronized void post(Request next) {
-    if (ended || !next.what().attempt().equals(attempt)) {
-      throw notInFlight(next.what().attempt());
-    } else if (next.what() instanceof ClientRequest.Input inputRequest
+    if (ended || !next.clientRequest().attempt().equals(attempt)) {
+      throw notInFlight(next.clientRequest().attempt());
+    } else if (next.clientRequest() instanceof ClientRequest.Input inputRequest
         && inputRequest.index() >= segments.size()) {
       throw new MillraceException(
           ErrorCode.INVALID_RANGE,
@@ -145,9 +147,9 @@ final class ForeignTask {
         next.response().completeExceptionally(e);
         throw e;
       }
-      if (next.what() instanceof ClientRequest.Finished) {
+      if (next.clientRequest() instanceof ClientRequest.Finished) {
         return;
-      } else if (next.what() instanceof ClientRequest.Failed(_, String message)) {
+      } else if (next.clientRequest() instanceof ClientRequest.Failed(_, String message)) {
         byte[] text = message.getBytes(UTF_8);
         context.log(text, 0, text.length);
         throw failed(Text.printable(message));
@@ -174,7 +176,7 @@ final class ForeignTask {
 
   private Message execute(Request next) {
     try {
-      return switch (next.what()) {
+      return switch (next.clientRequest()) {
         case ClientRequest.Input inputRequest -> sendInput(inputRequest, next.encoding());
         case ClientRequest.Output offered -> receiveOutput(offered, next.encoding());
         case ClientRequest.Finished(_, long claimedBytes) when claimedBytes != outputBytes ->

@@ -130,7 +130,11 @@ final class ForeignWorkerTest {
     var files = new LocalFiles(catalog, content, leases, ids, _ -> {});
     endpoint =
         new ClientEndpoint(
-            _ -> Optional.of(KEY), new ClientFiles(_ -> files), host::host, ids, clock);
+            _ -> Optional.of(KEY),
+            new ClientFiles(_ -> files),
+            host::hostZeroMqProgram,
+            ids,
+            clock);
     client = new ScriptedClient(endpoint, KEY);
   }
 

@@ -98,11 +98,10 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private final ResultFinder results;
   private final JobStarts starts = new JobStarts();
   private final boolean inCluster;
-  private final ReentrantLock waking = new ReentrantLock();
+  private final ReentrantLock resumeLock = new ReentrantLock();
 
-  /// The rule for resuming the previous run's jobs at the first call that needs them. Empty once
-  /// they have been resumed.
-  @GuardedBy("waking")
+  /// How to resume the previous run's jobs when a call first needs them. Empty afterwards.
+  @GuardedBy("resumeLock")
   private Optional<ResumeRule> pendingRule = Optional.empty();
 
   private volatile ResumeRule rule = ResumeRule.ALL;
@@ -125,7 +124,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     this.ids = ids;
     this.admission = new JobAdmission(catalog, this.programs, inCluster);
     this.sandboxes = new SandboxAdmission(this.programs, inCluster);
-    this.each = new EachPlanner(catalog, content::losses, this.programs);
+    this.each = new EachPlanner(catalog, content::lostChunks, this.programs);
     this.reuse = new ResultReuse(catalog, content);
     this.partial = new PartialReuse(catalog, content);
     this.provenanceLookup = new ProvenanceLookup(catalog);
@@ -137,7 +136,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   /// Lets jobs use volunteers. Call it before the first job begins.
   public void admitVolunteers(VolunteerLedger ledger) {
-    live.volunteers().use(ledger);
+    live.volunteers().setLedger(ledger);
   }
 
   /// Lets jobs use the sandbox levels that the store allows, instead of only the full level. Call
@@ -146,9 +145,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     sandboxes.useSettings(settings);
   }
 
-  /// Continues all jobs that have not ended.
-  ///
-  /// @return the number of jobs that continue
+  /// Continues all jobs that have not ended, and returns their number.
   public int resumeAll() {
     return resumeAll(ResumeRule.ALL);
   }
@@ -172,22 +169,21 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     return resumed;
   }
 
-  /// Tries again to begin the jobs that could not, for example because no worker had their plug-in
-  /// yet.
+  /// Retries the jobs that couldn't start, for example because no worker had their plug-in yet.
   public void resumePostponed() {
     starts.postponed().forEach(this::resumeOrPostpone);
   }
 
   /// In a cluster, postpones a job that can't start now, so it doesn't hold up the others.
   private boolean resumeOrPostpone(JobId id) {
-    boolean known = isPostponed(id);
+    boolean wasPostponed = isPostponed(id);
     try {
-      return starts.attempt(id, () -> resumeIfLeft(id));
+      return starts.attempt(id, () -> resumeIfUnfinished(id));
     } catch (MillraceException e) {
       if (!inCluster) {
         throw e;
       }
-      if (!known) {
+      if (!wasPostponed) {
         LOG.warn("event=job-postponed job={} reason=\"{}\"", id, e.getMessage());
       }
       return false;
@@ -195,20 +191,20 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   }
 
   /// Starts a job that is recorded in the catalog, unless it is already running here or has ended.
-  private boolean resumeIfLeft(JobId id) {
-    Optional<Job> job = live.find(id).isPresent() ? Optional.empty() : stored(id);
+  private boolean resumeIfUnfinished(JobId id) {
+    Optional<Job> job = live.find(id).isPresent() ? Optional.empty() : findStoredJob(id);
     boolean resumed = job.isPresent() && !job.get().state().ended() && resume(job.get(), rule);
     starts.clearPostponed(id);
     return resumed;
   }
 
   /// Builds the response to a repeated request whose job has already been accepted.
-  private JobProgress acceptedBefore(JobId id) {
-    resumeIfLeft(id);
+  private JobProgress progressOfAcceptedJob(JobId id) {
+    resumeIfUnfinished(id);
     return progress(id);
   }
 
-  private Optional<Job> stored(JobId id) {
+  private Optional<Job> findStoredJob(JobId id) {
     return Failures.emptyOn(
         ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(id)));
   }
@@ -231,16 +227,16 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   /// Continues jobs that have not ended as soon as someone submits a job or waits for one. Calls
   /// that only show or cancel jobs do not continue any.
   public void resumeWhenAsked(ResumeRule rule) {
-    waking.lock();
+    resumeLock.lock();
     try {
       pendingRule = Optional.of(rule);
     } finally {
-      waking.unlock();
+      resumeLock.unlock();
     }
   }
 
   private void resumeIfDue() {
-    waking.lock();
+    resumeLock.lock();
     try {
       if (pendingRule.isPresent()) {
         ResumeRule found = pendingRule.get();
@@ -248,7 +244,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
         resumeAll(found);
       }
     } finally {
-      waking.unlock();
+      resumeLock.unlock();
     }
   }
 
@@ -269,7 +265,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     ErrorMessage why = failure.get().with(ErrorInfo.RETRY_FAILED, keep);
     List<TaskFailure> tasks =
         suspect.stream()
-            .map(node -> JobViews.suspect(done, admission.inputBytes(job.spec()), node, why))
+            .map(node ->
+                JobViews.suspectedCrashFailure(done, admission.inputBytes(job.spec()), node, why))
             .toList();
     catalog.execute(new End(JobState.FAILED, why, tasks, keep).command(job.id(), JobHistory.NONE));
     LOG.info("event=job-not-resumed job={} reason=\"{}\"", job.id(), why.text());
@@ -301,7 +298,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   @Override
   public JobProgress submit(JobId id, JobRequest request) {
     return starts.attempt(
-        id, () -> stored(id).isPresent() ? acceptedBefore(id) : accept(id, request));
+        id, () -> findStoredJob(id).isPresent() ? progressOfAcceptedJob(id) : accept(id, request));
   }
 
   /// Accepts a job. During an upgrade, a command without `--split` keeps its old behaviour.
@@ -323,7 +320,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   private JobProgress acceptAsItIs(JobId id, JobRequest submitted) {
     resumeIfDue();
-    live.checkRoom();
+    live.checkCapacity();
     JobRequest request = sandboxes.assign(submitted);
     ValidatedRequest valid = admission.validate(id, request);
     live.checkRoomForFiles(valid.program());
@@ -333,16 +330,18 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     if (!request.program().settings().each()) {
       JobRequest.Reuse allowed =
           valid.call().repeatable() ? request.reuse() : JobRequest.Reuse.APART;
-      return noted(accept(id, request.with(request.program(), allowed), valid), valid, List.of());
+      return withSubmissionNotes(
+          accept(id, request.with(request.program(), allowed), valid), valid, List.of());
     }
     EachPlanner.Plan plan = each.plan(valid, request);
     live.outputs().remove(valid.bucket(), plan.pruned());
     JobProgress begun = accept(id, request.with(request.program(), plan.reuse()), plan.validated());
-    return noted(begun, valid, plan.notes());
+    return withSubmissionNotes(begun, valid, plan.notes());
   }
 
-  private static JobProgress noted(JobProgress begun, ValidatedRequest valid, List<String> ofPlan) {
-    List<String> notes = new ArrayList<>(ofPlan);
+  private static JobProgress withSubmissionNotes(
+      JobProgress begun, ValidatedRequest valid, List<String> planNotes) {
+    List<String> notes = new ArrayList<>(planNotes);
     valid.linkNote().ifPresent(notes::add);
     notes.addAll(begun.notes());
     return SandboxAdmission.withWarning(begun.withNotes(notes));
@@ -368,9 +367,9 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     Optional<Sha256> record =
         request.options().volunteers().wanted() || request.reuse() == JobRequest.Reuse.APART
             ? Optional.empty()
-            : Optional.of(valid.result());
+            : Optional.of(valid.resultKey());
     Provenance provenance =
-        Provenance.of(valid.digest(), record).withNotLimited(valid.notLimited());
+        Provenance.of(valid.digest(), record).withNotLimited(valid.unenforcedLimits());
     var accept =
         new CatalogCommand.AcceptJob(
             id,
@@ -388,11 +387,11 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       throw e;
     }
     if (inCluster && !job.spec().inputs().equals(admitted.spec().inputs())) {
-      return acceptedBefore(id); // accepted earlier, with the old inputs
+      return progressOfAcceptedJob(id); // accepted earlier, with the old inputs
     }
-    boolean taken = job.provenance().flatMap(Provenance::tookFrom).isPresent();
-    return taken && found.isPresent()
-        ? live.begin(job, admitted, found.get().takeOver().results(), found.get().rest())
+    boolean reusesTaskResults = job.provenance().flatMap(Provenance::tookFrom).isPresent();
+    return reusesTaskResults && found.isPresent()
+        ? live.begin(job, admitted, found.get().takeOver().results(), found.get().remainingPieces())
         : live.begin(job, admitted);
   }
 
@@ -408,7 +407,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   @Override
   public JobProgress progress(JobId id) {
-    return SandboxAdmission.withWarning(live.progress(id).orElseGet(() -> notLive(id)));
+    return SandboxAdmission.withWarning(
+        live.progress(id).orElseGet(() -> progressOfInactiveJob(id)));
   }
 
   @Override
@@ -419,7 +419,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       Waits.pause("job " + id, Collections.min(List.of(atMost, POSTPONED_PAUSE)));
     }
     return SandboxAdmission.withWarning(
-        live.await(id, revision, atMost).orElseGet(() -> notLive(id)));
+        live.await(id, revision, atMost).orElseGet(() -> progressOfInactiveJob(id)));
   }
 
   @Override
@@ -440,7 +440,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     return results.next(id, task);
   }
 
-  private JobProgress notLive(JobId id) {
+  private JobProgress progressOfInactiveJob(JobId id) {
     JobProgress progress = live.withSpread(reuse.withNotes(fromCatalog(id)));
     Optional<String> why = starts.whyPostponed(id);
     return why.isEmpty() || progress.job().state().ended()
@@ -486,12 +486,12 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   @Override
   public JobProgress again(JobId id) {
-    return submit(provenanceLookup.again(id));
+    return submit(provenanceLookup.rerunRequest(id));
   }
 
   @Override
   public JobProgress again(JobId earlier, JobId id) {
-    return submit(id, provenanceLookup.again(earlier));
+    return submit(id, provenanceLookup.rerunRequest(earlier));
   }
 
   @Override
@@ -503,7 +503,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   public Page<JobProgress> list(JobFilter filter, Optional<JobId> before, int limit) {
     return stored
         .page(filter, before, limit)
-        .map(job -> live.progress(job.id()).orElseGet(() -> JobViews.recorded(job, 0)));
+        .map(job -> live.progress(job.id()).orElseGet(() -> JobViews.progressFromRecord(job, 0)));
   }
 
   @Override
@@ -518,7 +518,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   private JobProgress retry(JobId id) {
     resumeIfDue();
-    live.checkRoom();
+    live.checkCapacity();
     Job failed = catalog.query(new CatalogQuery.GetJob(id));
     live.checkRoomForFiles(failed.spec().program());
     sandboxes.recheck(failed.spec());
@@ -544,14 +544,14 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     JobProgress progress = fromCatalog(id);
     if (!progress.job().state().ended()) {
       End end = End.of(JobState.CANCELLED, JobViews.cancelled(id));
-      return JobViews.recorded(catalog.execute(end.command(id, JobHistory.NONE)), 0);
+      return JobViews.progressFromRecord(catalog.execute(end.command(id, JobHistory.NONE)), 0);
     }
     return progress;
   }
 
   @Override
   public List<Resources> capacity() {
-    return programs.capacity();
+    return programs.estimatedCapacities();
   }
 
   @Override
@@ -567,10 +567,10 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private JobProgress fromCatalog(JobId id) {
     Job job = catalog.query(new CatalogQuery.GetJob(id));
     if (job.state() != JobState.SUCCEEDED) {
-      return JobViews.recorded(job, 0);
+      return JobViews.progressFromRecord(job, 0);
     }
     if (job.files().isPresent()) {
-      return JobViews.recorded(job, job.files().get().sizeBytes());
+      return JobViews.progressFromRecord(job, job.files().get().sizeBytes());
     }
     ObjectRef ref = new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output());
     // The result may have been deleted in the meantime.
@@ -579,7 +579,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
                 Failures.USER_ERRORS, () -> catalog.query(new CatalogQuery.GetVersion(ref)))
             .map(found -> found instanceof StoredVersion version ? version.sizeBytes() : 0L)
             .orElse(0L);
-    return JobViews.recorded(job, sizeBytes);
+    return JobViews.progressFromRecord(job, sizeBytes);
   }
 
   /// Stops all work. Unfinished jobs stay in the catalog, and their finished tasks are recorded.
@@ -587,13 +587,13 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   public void close() {
     live.close();
     programs.close();
-    waking.lock();
+    resumeLock.lock();
     try {
       if (pendingRule.isEmpty()) {
         rule.stoppedNormally(live.unfinished());
       }
     } finally {
-      waking.unlock();
+      resumeLock.unlock();
     }
   }
 }

@@ -76,12 +76,12 @@ public final class JobCleanup {
     for (BucketName bucket : JOB_DATA_BUCKETS) {
       versions += deleteResults || !bucket.equals(BucketName.RESULTS) ? sweep(bucket, inUse) : 0;
     }
-    Set<JobId> copied = SourceRecords.copiedJobs(catalog::query);
+    Set<JobId> jobsWithCopiedResults = SourceRecords.copiedJobs(catalog::query);
     int forgotten =
         Page.<Job>stream(last ->
                 catalog.query(
                     new CatalogQuery.FindUnusedJobs(last.map(Job::id), StoredJobs.PAGE_JOBS)))
-            .filter(job -> !copied.contains(job.id()))
+            .filter(job -> !jobsWithCopiedResults.contains(job.id()))
             .gather(Gatherers.windowFixed(StoredJobs.PAGE_JOBS))
             .mapToInt(this::removeOldJobRecords)
             .sum();

@@ -61,9 +61,9 @@ public final class ResultStream {
   /// Checks that the extents already read are a prefix of the final result. A piece that is lost
   /// before the job ends is recomputed, and may then contain different bytes.
   private static void requirePrefixOfResult(
-      JobId job, List<Extent> extentsRead, List<Extent> whole) {
-    if (extentsRead.size() > whole.size()
-        || !whole.subList(0, extentsRead.size()).equals(extentsRead)) {
+      JobId job, List<Extent> extentsRead, List<Extent> resultExtents) {
+    if (extentsRead.size() > resultExtents.size()
+        || !resultExtents.subList(0, extentsRead.size()).equals(extentsRead)) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
           "result of job " + job + ": a piece was computed again after it was read: read it again");

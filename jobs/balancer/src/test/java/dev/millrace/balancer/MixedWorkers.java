@@ -177,7 +177,7 @@ final class MixedWorkers implements Workers, AutoCloseable {
     }
 
     @Override
-    public Path viewFolder() {
+    public Path readOnlyFolderParent() {
       throw new AssertionError("its commands get no files by name");
     }
 

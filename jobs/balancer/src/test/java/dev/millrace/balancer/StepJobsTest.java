@@ -213,11 +213,11 @@ final class StepJobsTest {
   @Test
   void orphansAreSparedWhileAnOldStepRuns() {
     JobId id = submit(STEP);
-    assertThat(LongStepProtection.areRunning(fixture.catalog, clock)).isFalse();
+    assertThat(LongStepProtection.hasLongRunningSteps(fixture.catalog, clock)).isFalse();
     var later = new SettableClock(clock.currentMillis() + Duration.ofHours(20).toMillis());
-    assertThat(LongStepProtection.areRunning(fixture.catalog, later)).isTrue();
+    assertThat(LongStepProtection.hasLongRunningSteps(fixture.catalog, later)).isTrue();
     jobs.cancel(id);
-    assertThat(LongStepProtection.areRunning(fixture.catalog, later)).isFalse();
+    assertThat(LongStepProtection.hasLongRunningSteps(fixture.catalog, later)).isFalse();
   }
 
   private long memoryOf(TaskLimits limits) {

@@ -30,7 +30,7 @@ final class BasicRegex {
   private final PatternCost cost = new PatternCost();
   private int at;
   private int depth;
-  private boolean wordEdges;
+  private boolean hasWordEdges;
 
   /// Whether only anchors are between this point and the beginning of the expression, group or
   /// alternative. Then `*` is an ordinary character.
@@ -49,11 +49,11 @@ final class BasicRegex {
 
   /// A pattern translated into RE2 syntax.
   ///
-  /// @param wordEdges whether the pattern contains `\<` or `\>`, which RE2 does not support
+  /// @param hasWordEdges whether the pattern contains `\<` or `\>`, which RE2 does not support
   /// @param literal a string that every matching line contains, if there is one; in lower case when
   ///   case is ignored
   /// @param steps the size of the program that RE2 compiles the pattern to
-  record Translation(String regex, boolean wordEdges, Optional<String> literal, long steps) {}
+  record Translation(String regex, boolean hasWordEdges, Optional<String> literal, long steps) {}
 
   /// Reports an invalid pattern. The message uses grep's wording.
   static final class BadPatternException extends Exception {
@@ -68,7 +68,7 @@ final class BasicRegex {
     BasicRegex regex = new BasicRegex(pattern, ignoreCase);
     regex.run();
     return new Translation(
-        regex.out.toString(), regex.wordEdges, regex.literals.longest(), regex.cost.steps());
+        regex.out.toString(), regex.hasWordEdges, regex.literals.longest(), regex.cost.steps());
   }
 
   private void run() throws BadPatternException {
@@ -178,7 +178,7 @@ final class BasicRegex {
       case 'b' -> anchor("\\b");
       case 'B' -> anchor("\\B");
       case '<', '>' -> {
-        wordEdges = true;
+        hasWordEdges = true;
         anchor("\\" + c);
       }
       case '`' -> anchor("\\A");

@@ -57,8 +57,8 @@ record BracketExpression(BitSet members, boolean complement, int end) {
   /// One character in a bracket expression, written either plainly or as `[.c.]` or `[=c=]`.
   private record Element(int value, int end) {
     static Element parse(String pattern, int at) throws BadPatternException {
-      boolean named = pattern.startsWith("[.", at) || pattern.startsWith("[=", at);
-      if (!named) {
+      boolean bracketed = pattern.startsWith("[.", at) || pattern.startsWith("[=", at);
+      if (!bracketed) {
         return new Element(pattern.charAt(at), at + 1);
       }
       int close = closing(pattern, at, pattern.charAt(at + 1) + "]");

@@ -27,7 +27,7 @@ final class CompressedSource {
   }
 
   /// The index of the first unconsumed byte in the buffer.
-  int from() {
+  int bufferOffset() {
     return from;
   }
 

@@ -19,7 +19,7 @@ final class CompressorFingerprint {
   private static final int SAMPLE_BYTES = 384 * 1024;
 
   /// One entry for each format and level that has been used.
-  private static final Map<String, String> KNOWN = new ConcurrentHashMap<>();
+  private static final Map<String, String> CACHE = new ConcurrentHashMap<>();
 
   private CompressorFingerprint() {}
 
@@ -44,7 +44,7 @@ final class CompressorFingerprint {
   }
 
   private static String of(String name, UnaryOperator<byte[]> compress) {
-    return KNOWN.computeIfAbsent(
+    return CACHE.computeIfAbsent(
         name, _ -> name + " " + Text.hex(Digests.sha256().digest(compress.apply(sample()))));
   }
 

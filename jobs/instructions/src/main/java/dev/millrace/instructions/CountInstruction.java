@@ -91,7 +91,7 @@ public final class CountInstruction implements Instruction {
         }
         state.putInt(segment.input()).putLong(scanner.lines()).putLong(scanner.words());
         state.put((byte) scanner.edges());
-        context.add("lines", scanner.lines());
+        context.addToCounter("lines", scanner.lines());
       }
       return Bytes.copyOf(state.array(), 0, state.position());
     }

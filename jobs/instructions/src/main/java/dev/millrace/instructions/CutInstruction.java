@@ -113,18 +113,18 @@ public final class CutInstruction implements Instruction {
 
     Call call() {
       CutList given = list.orElseThrow(() -> INFO.invalid("list", "add one of -b, -c and -f"));
-      CutList taken = complement ? given.complement() : given;
+      CutList selected = complement ? given.complement() : given;
       if (!fields) {
         if (delimiter.isPresent() || delimitedOnly) {
           throw INFO.invalid("options -d and -s", "they work only with -f");
         }
-        return new CutCall(new ByteCut(taken, outputDelimiter.orElse(Bytes.EMPTY), lineEnd));
+        return new CutCall(new ByteCut(selected, outputDelimiter.orElse(Bytes.EMPTY), lineEnd));
       }
-      byte divider = delimiter.orElse((byte) '\t');
-      Bytes joined = outputDelimiter.orElse(Bytes.copyOf(new byte[] {divider}));
-      return divider == lineEnd
-          ? new LineFieldsCall(taken, joined, lineEnd, delimitedOnly)
-          : new CutCall(new FieldCut(taken, divider, joined, lineEnd, delimitedOnly));
+      byte inputDelimiter = delimiter.orElse((byte) '\t');
+      Bytes joined = outputDelimiter.orElse(Bytes.copyOf(new byte[] {inputDelimiter}));
+      return inputDelimiter == lineEnd
+          ? new LineFieldsCall(selected, joined, lineEnd, delimitedOnly)
+          : new CutCall(new FieldCut(selected, inputDelimiter, joined, lineEnd, delimitedOnly));
     }
   }
 
@@ -137,8 +137,9 @@ public final class CutInstruction implements Instruction {
     byte lineEnd();
   }
 
-  /// @param between the separator of the ranges in the output
-  private record ByteCut(CutList list, Bytes between, byte lineEnd) implements LineSelector {
+  /// @param outputDelimiter the separator of the ranges in the output
+  private record ByteCut(CutList list, Bytes outputDelimiter, byte lineEnd)
+      implements LineSelector {
     @Override
     public void apply(byte[] bytes, int start, int end, OutputStream output) throws IOException {
       int length = end - start;
@@ -147,8 +148,8 @@ public final class CutInstruction implements Instruction {
         if (range.first() > length) {
           break;
         }
-        if (!first && between.length() > 0) {
-          output.write(between.toArray());
+        if (!first && outputDelimiter.length() > 0) {
+          output.write(outputDelimiter.toArray());
         }
         first = false;
         long last = Math.min(range.last(), length);
@@ -158,9 +159,9 @@ public final class CutInstruction implements Instruction {
     }
   }
 
-  /// @param between the separator of the fields in the output
+  /// @param outputDelimiter the separator of the fields in the output
   private record FieldCut(
-      CutList list, byte delimiter, Bytes between, byte lineEnd, boolean delimitedOnly)
+      CutList list, byte delimiter, Bytes outputDelimiter, byte lineEnd, boolean delimitedOnly)
       implements LineSelector {
     @Override
     public void apply(byte[] bytes, int start, int end, OutputStream output) throws IOException {
@@ -172,7 +173,7 @@ public final class CutInstruction implements Instruction {
         }
         return;
       }
-      byte[] separator = between.toArray();
+      byte[] separator = outputDelimiter.toArray();
       boolean first = true;
       long field = 1;
       int at = start;

@@ -85,7 +85,7 @@ record CutList(List<Range> ranges) {
     return new CutList(List.copyOf(others));
   }
 
-  boolean has(long position) {
+  boolean contains(long position) {
     return ranges.stream().anyMatch(range -> range.first <= position && position <= range.last);
   }
 

@@ -16,10 +16,10 @@ final class Decompressor implements Unpacker.Reader {
   private static final long SKIPPABLE_MASK = 0xFFFFFFF0L;
 
   /// The magic number of zstd 0.1, whose frames have an obsolete format. So do those of zstd 0.2 to
-  /// 0.7, whose magic numbers run from `LEGACY_MAGIC` up to just below `ZSTD_MAGIC`.
-  private static final long OLDEST_MAGIC = 0x1EB52FFDL;
+  /// 0.7, whose magic numbers run from `ZSTD_02_MAGIC` up to just below `ZSTD_MAGIC`.
+  private static final long ZSTD_01_MAGIC = 0x1EB52FFDL;
 
-  private static final long LEGACY_MAGIC = 0xFD2FB522L;
+  private static final long ZSTD_02_MAGIC = 0xFD2FB522L;
   private static final int GZIP_MAGIC = 0x8b1f;
   private static final Unpacker.Reader NOTHING = (_, _, _) -> 0;
 
@@ -72,7 +72,7 @@ final class Decompressor implements Unpacker.Reader {
       source.skip(Integer.BYTES, "skippable frame");
       source.skip(source.read32("skippable frame"), "skippable frame");
       return NOTHING;
-    } else if (magic == OLDEST_MAGIC || (magic >= LEGACY_MAGIC && magic < ZSTD_MAGIC)) {
+    } else if (magic == ZSTD_01_MAGIC || (magic >= ZSTD_02_MAGIC && magic < ZSTD_MAGIC)) {
       throw source.badInput(
           "it was made by zstd 0.1 to 0.7, which had other formats",
           "run --exec 'zstd -dc' --split whole with a zstd that still reads it, and compress it again");

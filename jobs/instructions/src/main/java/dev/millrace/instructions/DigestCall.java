@@ -24,7 +24,7 @@ import java.util.Optional;
 record DigestCall(String algorithm) implements SummaryCall {
   @Override
   public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
-    int segmentBytes = Integer.BYTES + Digests.named(algorithm).getDigestLength();
+    int segmentBytes = Integer.BYTES + Digests.forAlgorithm(algorithm).getDigestLength();
     return Optional.of(SegmentStates.withShiftedInputs(state, segmentBytes, by));
   }
 
@@ -35,7 +35,7 @@ record DigestCall(String algorithm) implements SummaryCall {
 
   @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) {
-    MessageDigest digest = Digests.named(algorithm);
+    MessageDigest digest = Digests.forAlgorithm(algorithm);
     byte[] buffer = context.buffer();
     int segmentBytes = Integer.BYTES + digest.getDigestLength();
     ByteBuffer state = ByteBuffer.allocate(input.segments().size() * segmentBytes);
@@ -58,7 +58,7 @@ record DigestCall(String algorithm) implements SummaryCall {
   public void reduce(
       List<Combine.InputFile> inputs, List<TaskResult> results, OutputStream jobResult)
       throws IOException {
-    byte[] emptyDigest = Digests.named(algorithm).digest();
+    byte[] emptyDigest = Digests.forAlgorithm(algorithm).digest();
     byte[][] digests = new byte[inputs.size()][];
     Arrays.fill(digests, emptyDigest); // for empty inputs
     for (TaskResult result : results) {

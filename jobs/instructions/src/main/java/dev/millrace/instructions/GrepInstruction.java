@@ -89,14 +89,15 @@ public final class GrepInstruction implements Instruction {
     }
   }
 
-  private record Printing(boolean invert, boolean count, boolean number, boolean parts) {}
+  private record Printing(
+      boolean invert, boolean count, boolean lineNumbers, boolean onlyMatching) {}
 
   private record GrepCall(LineSearch search, Printing options) implements Call {
     /// Inputs can't be split when line numbers are printed, because a line's number depends on all
     /// earlier lines.
     @Override
     public Split split() {
-      return options.number && !options.count ? new Split.WholeFile() : new Split.Lines();
+      return options.lineNumbers && !options.count ? new Split.WholeFile() : new Split.Lines();
     }
 
     @Override
@@ -128,14 +129,14 @@ public final class GrepInstruction implements Instruction {
         }
         Printer printer =
             new Printer(
-                output, block, matcher, options, context.inputs() > 1 ? segment.label() : "");
+                output, block, matcher, options, context.inputCount() > 1 ? segment.label() : "");
         block.begin(input, segment);
         long selected = 0;
         while (block.next()) {
           selected += select(block, matcher, printer);
         }
         counts.putInt(segment.input()).putLong(selected);
-        context.add("lines", selected);
+        context.addToCounter("lines", selected);
       }
       return options.count ? Bytes.copyOf(counts.array(), 0, counts.position()) : Bytes.EMPTY;
     }
@@ -146,7 +147,7 @@ public final class GrepInstruction implements Instruction {
       long selected = 0;
       int start = 0;
       while (start < block.end()) {
-        int match = matcher.next(start);
+        int match = matcher.nextMatchingLine(start);
         if (options.invert) {
           selected += printer.selectAllLines(start, match);
           start = match < block.end() ? block.lineEnd(match) : match;
@@ -216,7 +217,7 @@ public final class GrepInstruction implements Instruction {
       for (int start = from; start < to; ) {
         int end = block.lineEnd(start);
         count++;
-        if (!options.count && !options.parts) {
+        if (!options.count && !options.onlyMatching) {
           print(start, end);
         }
         start = end;
@@ -228,11 +229,11 @@ public final class GrepInstruction implements Instruction {
       if (options.count) {
         return;
       }
-      if (!options.parts) {
+      if (!options.onlyMatching) {
         print(start, end);
         return;
       }
-      matcher.parts(
+      matcher.forEachMatch(
           start,
           (from, to) -> {
             printPrefix(start);
@@ -251,13 +252,13 @@ public final class GrepInstruction implements Instruction {
 
     private void printPrefix(int start) throws IOException {
       output.write(prefix);
-      if (options.number) {
-        countTo(start);
+      if (options.lineNumbers) {
+        countLinesUpTo(start);
         output.write((lineNumber + ":").getBytes(UTF_8));
       }
     }
 
-    private void countTo(int start) {
+    private void countLinesUpTo(int start) {
       for (; numberedTo < start; numberedTo++) {
         if (block.bytes()[numberedTo] == '\n') {
           lineNumber++;
@@ -266,8 +267,8 @@ public final class GrepInstruction implements Instruction {
     }
 
     void endBlock() {
-      if (options.number) {
-        countTo(block.end());
+      if (options.lineNumbers) {
+        countLinesUpTo(block.end());
       }
     }
   }

@@ -44,7 +44,7 @@ final class GzipMember implements Unpacker.Reader {
         throw source.truncated(DESCRIPTION);
       }
       int given = source.available();
-      inflater.setInput(source.buffer(), source.from(), given);
+      inflater.setInput(source.buffer(), source.bufferOffset(), given);
       n = inflate(plain, offset, maxBytes);
       source.advance(given - inflater.getRemaining());
       crc.update(plain, offset, n);

@@ -71,7 +71,7 @@ public final class HeadInstruction implements Instruction {
     public Bytes run(PieceInput input, OutputStream output, TaskContext context)
         throws IOException {
       for (Segment segment : input.segments()) {
-        if (context.inputs() > 1) {
+        if (context.inputCount() > 1) {
           String title = "==> " + segment.label() + " <==\n";
           output.write(((segment.input() > 0 ? "\n" : "") + title).getBytes(UTF_8));
         }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class LineBuffer implements AutoCloseable {
   /// The maximum line length. A longer line would use other tasks' memory, because `grep` holds up
   /// to four copies of a line in each slot.
-  static final int LONGEST_LINE_BYTES = (int) (8 * ByteUnits.MIB);
+  static final int MAX_LINE_BYTES = (int) (8 * ByteUnits.MIB);
 
   private static final int READ_BYTES = (int) ByteUnits.MIB;
   private static final int DEFAULT_BUFFER_BYTES = READ_BYTES + (int) (64 * ByteUnits.KIB);
@@ -29,7 +29,7 @@ final class LineBuffer implements AutoCloseable {
   private @Nullable PieceInput input;
   private Optional<Segment> segment = Optional.empty();
   private long position;
-  private byte lineEnd = '\n';
+  private byte terminator = '\n';
   private int end;
   private int filled;
 
@@ -48,7 +48,7 @@ final class LineBuffer implements AutoCloseable {
   void forEach(PieceInput input, Segment segment, byte ending, LineUse consumer)
       throws IOException {
     begin(input, segment);
-    lineEnd = ending;
+    terminator = ending;
     while (next()) {
       long blockPosition = position - filled;
       for (int start = 0; start < end; ) {
@@ -63,7 +63,7 @@ final class LineBuffer implements AutoCloseable {
   void begin(PieceInput input, Segment segment) {
     this.input = input;
     this.segment = Optional.of(segment);
-    lineEnd = '\n';
+    terminator = '\n';
     position = 0;
     end = 0;
     filled = 0;
@@ -75,7 +75,7 @@ final class LineBuffer implements AutoCloseable {
   /// Moves to the next block.
   ///
   /// @return false at the end of the segment
-  /// @throws MillraceException BAD_INPUT for a line of more than [#LONGEST_LINE_BYTES]
+  /// @throws MillraceException BAD_INPUT for a line of more than [#MAX_LINE_BYTES]
   boolean next() {
     filled -= end;
     System.arraycopy(bytes, end, bytes, 0, filled);
@@ -90,7 +90,7 @@ final class LineBuffer implements AutoCloseable {
         return filled > 0;
       }
       for (int i = filled + count; i > filled; i--) {
-        if (bytes[i - 1] == lineEnd) {
+        if (bytes[i - 1] == terminator) {
           end = i;
           break;
         }
@@ -113,15 +113,14 @@ final class LineBuffer implements AutoCloseable {
   }
 
   private void grow() {
-    if (bytes.length >= LONGEST_LINE_BYTES) {
+    if (bytes.length >= MAX_LINE_BYTES) {
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
           "'%s': a line is longer than %s: split the line, or use an instruction that does not read lines"
               .formatted(
-                  Text.printable(segment.orElseThrow().label()),
-                  ByteUnits.format(LONGEST_LINE_BYTES)));
+                  Text.printable(segment.orElseThrow().label()), ByteUnits.format(MAX_LINE_BYTES)));
     }
-    bytes = Arrays.copyOf(bytes, Math.min(2 * bytes.length, LONGEST_LINE_BYTES));
+    bytes = Arrays.copyOf(bytes, Math.min(2 * bytes.length, MAX_LINE_BYTES));
   }
 
   /// The array that holds the current block, starting at index 0. It is valid until the next block
@@ -139,7 +138,7 @@ final class LineBuffer implements AutoCloseable {
   /// there is none.
   int lineEnd(int from) {
     for (int i = from; i < end; i++) {
-      if (bytes[i] == lineEnd) {
+      if (bytes[i] == terminator) {
         return i + 1;
       }
     }
@@ -150,13 +149,13 @@ final class LineBuffer implements AutoCloseable {
   ///
   /// @param after the index after its line feed, which may be missing in the last line
   int textEnd(int after) {
-    return bytes[after - 1] == lineEnd ? after - 1 : after;
+    return bytes[after - 1] == terminator ? after - 1 : after;
   }
 
   /// Returns the start of the line that contains index `at`, searching back no further than `from`.
   int lineStart(int at, int from) {
     int start = at;
-    while (start > from && bytes[start - 1] != lineEnd) {
+    while (start > from && bytes[start - 1] != terminator) {
       start--;
     }
     return start;

@@ -15,7 +15,7 @@ import java.util.Optional;
 ///
 /// An input with a single line therefore has no delimiter. The output of GNU `cut` then depends on
 /// when it looks for a delimiter, which in turn depends on whether the first field is selected.
-record LineFieldsCall(CutList list, Bytes between, byte lineEnd, boolean delimitedOnly)
+record LineFieldsCall(CutList list, Bytes outputDelimiter, byte lineEnd, boolean delimitedOnly)
     implements Call {
 
   @Override
@@ -56,10 +56,10 @@ record LineFieldsCall(CutList list, Bytes between, byte lineEnd, boolean delimit
       count++;
       lacksLineEnd = position + end - start == segment.lengthBytes();
       boolean isOnlyLine = count == 1 && position + end - start + 1 >= segment.lengthBytes();
-      boolean taken = (isOnlyLine && lacksLineEnd) ? !delimitedOnly : list.has(count);
-      if (taken) {
+      boolean selected = (isOnlyLine && lacksLineEnd) ? !delimitedOnly : list.contains(count);
+      if (selected) {
         if (wroteField) {
-          output.write(between.toArray());
+          output.write(outputDelimiter.toArray());
         }
         wroteField = true;
         output.write(bytes, start, end - start);
@@ -69,12 +69,12 @@ record LineFieldsCall(CutList list, Bytes between, byte lineEnd, boolean delimit
     /// Whether GNU `cut` looks for a delimiter before it writes the first field. It does so if `-s`
     /// is given and the first field is selected, or if neither is the case.
     private boolean looksAheadForDelimiter() {
-      return delimitedOnly == list.has(1);
+      return delimitedOnly == list.contains(1);
     }
 
     void end() throws IOException {
-      boolean single = count == 1 && (lacksLineEnd || !looksAheadForDelimiter());
-      if (count > 0 && (wroteField || !(delimitedOnly && single))) {
+      boolean hasNoDelimiter = count == 1 && (lacksLineEnd || !looksAheadForDelimiter());
+      if (count > 0 && (wroteField || !(delimitedOnly && hasNoDelimiter))) {
         output.write(lineEnd);
       }
     }

@@ -44,7 +44,7 @@ final class LineMatcher {
 
   /// The start of the first matching line at or after `from`, or the end of the block. A line must
   /// start at `from`.
-  int next(int from) {
+  int nextMatchingLine(int from) {
     int start = from;
     while (start < block.end()) {
       if (search.literal().isPresent()) {
@@ -54,7 +54,7 @@ final class LineMatcher {
         }
         start = block.lineStart(found, start);
       }
-      if (search.literalIsAll() || matches(start)) {
+      if (search.literalIsSufficient() || matches(start)) {
         return start;
       }
       start = block.lineEnd(start);
@@ -68,7 +68,7 @@ final class LineMatcher {
 
   /// Passes each non-empty match in the line at `start` to `use`, following the leftmost-longest
   /// rule.
-  void parts(int start, LinePattern.PartUse use) throws IOException {
-    finder.parts(block.bytes(), start, block.textEnd(block.lineEnd(start)), use);
+  void forEachMatch(int start, LinePattern.PartUse use) throws IOException {
+    finder.forEachMatch(block.bytes(), start, block.textEnd(block.lineEnd(start)), use);
   }
 }

@@ -15,7 +15,7 @@ interface LinePattern {
     boolean matches(byte[] bytes, int start, int end);
 
     /// Passes each non-empty match in the line to `use`, following the leftmost-longest rule.
-    void parts(byte[] bytes, int start, int end, PartUse use) throws IOException;
+    void forEachMatch(byte[] bytes, int start, int end, PartUse use) throws IOException;
   }
 
   /// Receives each matching part of a line.

@@ -11,11 +11,14 @@ import java.util.Optional;
 ///
 /// @param literal a string that every matching line contains, if there is one; in lower case when
 ///   case is ignored
-/// @param literalIsAll whether every line that contains the literal matches, so that `pattern` need
-///   not be tried
+/// @param literalIsSufficient whether every line that contains the literal matches, so that
+///   `pattern` need not be tried
 /// @param pattern the expression that lines are matched against
 record LineSearch(
-    boolean ignoreCase, Optional<String> literal, boolean literalIsAll, LinePattern pattern) {
+    boolean ignoreCase,
+    Optional<String> literal,
+    boolean literalIsSufficient,
+    LinePattern pattern) {
   /// Matches a character that has a special meaning in a basic regular expression: a backslash,
   /// `[`, `.`, `*`, `^` or `$`.
   private static final String SPECIAL = "[\\\\\\[.*^$]";
@@ -34,15 +37,16 @@ record LineSearch(
     boolean hasWordBoundaries = false;
     long steps = 0;
     String[] patternList = characters.split("\n", -1);
-    for (String one : patternList) {
-      PatternCost.checkCharacters(one.length());
-      Translation translation = BasicRegex.translate(one, ignoreCase);
+    for (String singlePattern : patternList) {
+      PatternCost.checkCharacters(singlePattern.length());
+      Translation translation = BasicRegex.translate(singlePattern, ignoreCase);
       steps += 1 + translation.steps();
       PatternCost.checkSteps(steps);
       regex.append(regex.isEmpty() ? "(?:" : "|(?:").append(translation.regex()).append(')');
-      hasWordBoundaries |= translation.wordEdges();
+      hasWordBoundaries |= translation.hasWordEdges();
       literal = patternList.length == 1 ? translation.literal() : Optional.empty();
-      isPlainText = fixed || !java.util.regex.Pattern.compile(SPECIAL).matcher(one).find();
+      isPlainText =
+          fixed || !java.util.regex.Pattern.compile(SPECIAL).matcher(singlePattern).find();
     }
     PatternCost.checkEscapes(regex.chars().filter(c -> c == '\\').count());
     LinePattern pattern =

@@ -41,7 +41,7 @@ final class PatternCost {
     }
   }
 
-  private final Deque<Cost> outer = new ArrayDeque<>();
+  private final Deque<Cost> enclosingGroups = new ArrayDeque<>();
 
   /// The cost of the atoms before the last one in its group.
   private Cost before = Cost.NONE;
@@ -55,7 +55,7 @@ final class PatternCost {
   }
 
   void openGroup() throws BadPatternException {
-    outer.push(before.and(last));
+    enclosingGroups.push(before.and(last));
     before = Cost.NONE;
     last = Cost.NONE;
     checkLimits();
@@ -63,7 +63,7 @@ final class PatternCost {
 
   void closeGroup() throws BadPatternException {
     Cost group = before.and(last);
-    before = outer.pop();
+    before = enclosingGroups.pop();
     last = new Cost(group.steps + 1, group.copies, group.depth + 1);
     checkLimits();
   }
@@ -86,7 +86,7 @@ final class PatternCost {
           "nested repetitions make %s copies, more than the %s supported"
               .formatted(last.copies, MAX_REPEATS));
     }
-    if (last.depth > MAX_DEPTH || outer.size() > MAX_DEPTH) {
+    if (last.depth > MAX_DEPTH || enclosingGroups.size() > MAX_DEPTH) {
       throw new BadPatternException("more than " + MAX_DEPTH + " nested groups or repetitions");
     }
     checkSteps(steps());

@@ -51,7 +51,7 @@ final class Re2LinePattern implements LinePattern {
     }
 
     @Override
-    public void parts(byte[] bytes, int start, int end, PartUse use) throws IOException {
+    public void forEachMatch(byte[] bytes, int start, int end, PartUse use) throws IOException {
       String line = new String(bytes, start, end - start, ISO_8859_1);
       Matcher matcher = pattern.matcher(line);
       int from = 0;

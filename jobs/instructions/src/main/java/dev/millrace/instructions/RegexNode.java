@@ -25,9 +25,9 @@ sealed interface RegexNode {
 
   /// A repeated part.
   ///
-  /// @param most [#ANY] for no limit
-  record Repeat(RegexNode part, int least, int most) implements RegexNode {
-    static final int ANY = -1;
+  /// @param max [#UNLIMITED] for no limit
+  record Repeat(RegexNode part, int min, int max) implements RegexNode {
+    static final int UNLIMITED = -1;
   }
 
   /// The kinds of zero-width assertion.

@@ -11,7 +11,7 @@ final class ShellQuoting {
   private ShellQuoting() {}
 
   /// Quotes the name only when it contains a line feed, as `wc` does.
-  static byte[] ifLineFeed(byte[] name) {
+  static byte[] quoteIfContainsLineFeed(byte[] name) {
     return contains(name, '\n') ? quote(name) : name;
   }
 

@@ -30,7 +30,7 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
   }
 
   @Override
-  public int mostInputs() {
+  public int maxInputs() {
     return 1;
   }
 

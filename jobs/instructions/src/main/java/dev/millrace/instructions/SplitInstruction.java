@@ -37,7 +37,7 @@ public final class SplitInstruction implements Instruction {
   private static final long DEFAULT_LINES = 1000;
 
   /// The longest suffix. It allows far more names than a job can have.
-  private static final int LONGEST_SUFFIX = 255;
+  private static final int MAX_SUFFIX_LENGTH = 255;
 
   @Override
   public InstructionInfo info() {
@@ -65,16 +65,16 @@ public final class SplitInstruction implements Instruction {
       String value = option.value();
       switch (option.option().name()) {
         case "numeric-suffixes" -> digits = true;
-        case "lines" -> by(Mode.LINES, option.typed(), value);
-        case "bytes" -> by(Mode.BYTES, option.typed(), value);
-        case "line-bytes" -> by(Mode.LINE_BYTES, option.typed(), value);
+        case "lines" -> setMode(Mode.LINES, option.typed(), value);
+        case "bytes" -> setMode(Mode.BYTES, option.typed(), value);
+        case "line-bytes" -> setMode(Mode.LINE_BYTES, option.typed(), value);
         case "suffix-length" -> length = length(option.typed(), value);
         case "additional-suffix" -> additional = additional(value);
         default -> prefix = value;
       }
     }
 
-    private void by(Mode chosen, String option, String value) {
+    private void setMode(Mode chosen, String option, String value) {
       if (modeChosen) {
         throw INFO.invalid("option " + option, "cannot split in more than one way");
       }
@@ -93,10 +93,10 @@ public final class SplitInstruction implements Instruction {
     }
 
     private int length(String option, String value) {
-      if (!value.matches("\\d{1,3}") || Integer.parseInt(value) > LONGEST_SUFFIX) {
+      if (!value.matches("\\d{1,3}") || Integer.parseInt(value) > MAX_SUFFIX_LENGTH) {
         throw INFO.invalid(
             option + " '" + Text.printable(value) + "'",
-            "not a length from 0 (automatic) to " + LONGEST_SUFFIX);
+            "not a length from 0 (automatic) to " + MAX_SUFFIX_LENGTH);
       }
       return Integer.parseInt(value);
     }

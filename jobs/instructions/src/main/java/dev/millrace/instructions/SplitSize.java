@@ -21,8 +21,8 @@ final class SplitSize {
     return parse(text, 1);
   }
 
-  /// Parses a size that must be at least `least`.
-  static OptionalLong parse(String text, int least) {
+  /// Parses a size that must be at least `minimum`.
+  static OptionalLong parse(String text, int minimum) {
     Matcher matcher = SIZE.matcher(text);
     if (!matcher.matches() || text.isEmpty() || text.equals("+")) {
       return OptionalLong.empty();
@@ -36,7 +36,7 @@ final class SplitSize {
       int power = POWERS.indexOf(matcher.group(3).toUpperCase(Locale.ROOT));
       size = size.multiply(BigInteger.valueOf(decimal ? 1000 : 1024).pow(power));
     }
-    return size.compareTo(BigInteger.valueOf(least)) >= 0 && size.bitLength() < Long.SIZE
+    return size.compareTo(BigInteger.valueOf(minimum)) >= 0 && size.bitLength() < Long.SIZE
         ? OptionalLong.of(size.longValueExact())
         : OptionalLong.empty();
   }

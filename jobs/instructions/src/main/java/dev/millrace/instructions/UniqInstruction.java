@@ -65,22 +65,23 @@ public final class UniqInstruction implements Instruction {
 
   /// Selects which lines are printed.
   ///
-  /// @param single whether to print lines that are not repeated
-  /// @param one whether to print one line of each run of duplicates: the last if `others` is set,
-  ///   otherwise the first
-  /// @param others whether to print the remaining lines of such a run
-  private record Printed(boolean single, boolean one, boolean others) {}
+  /// @param uniqueLines whether to print lines that are not repeated
+  /// @param onePerRun whether to print one line of each run of duplicates: the last if `restOfRun`
+  ///   is set, otherwise the first
+  /// @param restOfRun whether to print the remaining lines of such a run
+  private record Printed(boolean uniqueLines, boolean onePerRun, boolean restOfRun) {}
 
   /// The part of a line that is compared.
-  private record Key(int skippedFields, int skippedBytes, int mostBytes, boolean anyCase) {
+  private record Key(
+      int skippedFields, int skippedBytes, int maxComparedBytes, boolean ignoreCase) {
     boolean equal(byte[] previousLine, byte[] bytes, int start, int end) {
       int left = start(previousLine, 0, previousLine.length);
       int right = start(bytes, start, end);
-      int length = Math.min(mostBytes, previousLine.length - left);
-      if (length != Math.min(mostBytes, end - right)) {
+      int length = Math.min(maxComparedBytes, previousLine.length - left);
+      if (length != Math.min(maxComparedBytes, end - right)) {
         return false;
       }
-      if (!anyCase) {
+      if (!ignoreCase) {
         return Arrays.equals(previousLine, left, left + length, bytes, right, right + length);
       }
       for (int i = 0; i < length; i++) {
@@ -151,7 +152,7 @@ public final class UniqInstruction implements Instruction {
         end();
         text = Arrays.copyOfRange(bytes, start, end);
         lines = 0;
-      } else if (call.printed().others()) {
+      } else if (call.printed().restOfRun()) {
         print();
         text = Arrays.copyOfRange(bytes, start, end);
       }
@@ -159,7 +160,7 @@ public final class UniqInstruction implements Instruction {
     }
 
     void end() throws IOException {
-      if (lines > 0 && (lines == 1 ? call.printed().single() : call.printed().one())) {
+      if (lines > 0 && (lines == 1 ? call.printed().uniqueLines() : call.printed().onePerRun())) {
         print();
       }
     }

@@ -33,7 +33,7 @@ record WcTable(boolean lines, boolean words, boolean bytes) {
     int width = inputs.size() == 1 && columns == 1 ? 1 : Long.toString(totalBytes).length();
     for (int i = 0; i < inputs.size(); i++) {
       InputFile input = inputs.get(i);
-      byte[] name = ShellQuoting.ifLineFeed(input.label().getBytes(UTF_8));
+      byte[] name = ShellQuoting.quoteIfContainsLineFeed(input.label().getBytes(UTF_8));
       printRow(out, width, lineCounts[i], wordCounts[i], input.sizeBytes(), name);
     }
     if (inputs.size() > 1) {

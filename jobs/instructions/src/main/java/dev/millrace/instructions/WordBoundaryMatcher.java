@@ -23,7 +23,7 @@ import java.util.Map;
 /// simulated directly: each state carries its start offset, and earlier starts are followed first.
 final class WordBoundaryMatcher implements LinePattern.Finder {
   private static final int MAX_DFA_STATES = 4_000;
-  private static final int MAX_MEMBERS = 1_000_000;
+  private static final int MAX_STORED_NFA_STATES = 1_000_000;
   private static final int UNKNOWN = -1;
   private static final int MATCHES = -2;
 
@@ -51,7 +51,7 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
 
   private final Map<DfaState, Integer> dfaStateIds = new HashMap<>();
   private final List<DfaState> dfaStates = new ArrayList<>();
-  private final List<int[]> next = new ArrayList<>();
+  private final List<int[]> transitions = new ArrayList<>();
   private int members;
 
   // Working state for following empty transitions.
@@ -70,11 +70,11 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
     this.states = states;
     this.begin = begin;
     this.byteClasses = byteClasses;
-    int most = 0;
+    int highestClass = 0;
     for (byte kind : byteClasses) {
-      most = Math.max(most, kind & 0xff);
+      highestClass = Math.max(highestClass, kind & 0xff);
     }
-    this.lineEnd = most + 1;
+    this.lineEnd = highestClass + 1;
     this.seen = new int[states.size()];
     this.pending = new int[2 * states.size() + 1];
   }
@@ -83,7 +83,7 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
   public boolean matches(byte[] bytes, int start, int end) {
     int set = dfaStateId(new DfaState(new int[0], Side.NOTHING));
     for (int i = start; i < end; i++) {
-      int to = next.get(set)[byteClasses[bytes[i] & 0xff] & 0xff];
+      int to = transitions.get(set)[byteClasses[bytes[i] & 0xff] & 0xff];
       if (to == UNKNOWN) {
         to = step(set, bytes[i]);
       }
@@ -92,11 +92,11 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
       }
       set = to;
     }
-    int to = next.get(set)[lineEnd];
+    int to = transitions.get(set)[lineEnd];
     if (to == UNKNOWN) {
       boolean found = follow(dfaStates.get(set), Side.NOTHING, new Targets());
       to = found ? MATCHES : set;
-      next.get(set)[lineEnd] = to;
+      transitions.get(set)[lineEnd] = to;
     }
     return to == MATCHES;
   }
@@ -105,33 +105,34 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
   private int step(int set, byte b) {
     Targets targets = new Targets();
     targets.inputByte = b & 0xff;
-    Side side = Side.of(b);
-    if (follow(dfaStates.get(set), side, targets)) {
-      next.get(set)[byteClasses[b & 0xff] & 0xff] = MATCHES;
+    Side after = Side.of(b);
+    if (follow(dfaStates.get(set), after, targets)) {
+      transitions.get(set)[byteClasses[b & 0xff] & 0xff] = MATCHES;
       return MATCHES;
     }
-    DfaState dfaState = new DfaState(targets.distinct(), side);
-    if (dfaStates.size() >= MAX_DFA_STATES || members + dfaState.members.length > MAX_MEMBERS) {
+    DfaState dfaState = new DfaState(targets.distinct(), after);
+    if (dfaStates.size() >= MAX_DFA_STATES
+        || members + dfaState.members.length > MAX_STORED_NFA_STATES) {
       dfaStateIds.clear();
       dfaStates.clear();
-      next.clear();
+      transitions.clear();
       members = 0;
       return dfaStateId(dfaState);
     }
     int to = dfaStateId(dfaState);
-    next.get(set)[byteClasses[b & 0xff] & 0xff] = to;
+    transitions.get(set)[byteClasses[b & 0xff] & 0xff] = to;
     return to;
   }
 
   private int dfaStateId(DfaState dfaState) {
-    Integer known = dfaStateIds.get(dfaState);
-    if (known != null) {
-      return known;
+    Integer existingId = dfaStateIds.get(dfaState);
+    if (existingId != null) {
+      return existingId;
     }
     int[] unknown = new int[lineEnd + 1];
     Arrays.fill(unknown, UNKNOWN);
     dfaStates.add(dfaState);
-    next.add(unknown);
+    transitions.add(unknown);
     members += dfaState.members.length;
     dfaStateIds.put(dfaState, dfaStates.size() - 1);
     return dfaStates.size() - 1;
@@ -141,13 +142,13 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
   /// since a match may begin here.
   ///
   /// @return whether a match ends at this position
-  private boolean follow(DfaState dfaState, Side side, Targets targets) {
+  private boolean follow(DfaState dfaState, Side after, Targets targets) {
     round++;
     boolean found = false;
     for (int member : dfaState.members) {
-      found |= follow(member, dfaState.before, side, targets);
+      found |= follow(member, dfaState.before, after, targets);
     }
-    found |= follow(begin, dfaState.before, side, targets);
+    found |= follow(begin, dfaState.before, after, targets);
     return found;
   }
 
@@ -155,7 +156,7 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
   /// round.
   ///
   /// @return whether a match ends at this position
-  private boolean follow(int from, Side before, Side side, Targets targets) {
+  private boolean follow(int from, Side before, Side after, Targets targets) {
     boolean found = false;
     push(from);
     while (pendingCount > 0) {
@@ -166,7 +167,7 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
           push(fork.one());
         }
         case State.Pass pass -> {
-          if (pass.at().holds(before, side)) {
+          if (pass.at().holds(before, after)) {
             push(pass.next());
           }
         }
@@ -211,7 +212,8 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
   }
 
   @Override
-  public void parts(byte[] bytes, int start, int end, LinePattern.PartUse use) throws IOException {
+  public void forEachMatch(byte[] bytes, int start, int end, LinePattern.PartUse use)
+      throws IOException {
     int from = start;
     while (from <= end && findFirst(bytes, start, end, from)) {
       if (matchEnd > matchStart) {
@@ -230,7 +232,7 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
     currentTargets.count = 0;
     for (int at = from; at <= end; at++) {
       Side before = at == start ? Side.NOTHING : Side.of(bytes[at - 1]);
-      Side side = at == end ? Side.NOTHING : Side.of(bytes[at]);
+      Side after = at == end ? Side.NOTHING : Side.of(bytes[at]);
       nextTargets.count = 0;
       nextTargets.inputByte = at == end ? -1 : bytes[at] & 0xff;
       round++;
@@ -240,13 +242,13 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
           i < currentTargets.count && (matchStart < 0 || currentTargets.begins[i] <= matchStart);
           i++) {
         nextTargets.begin = currentTargets.begins[i];
-        if (follow(currentTargets.states[i], before, side, nextTargets)) {
+        if (follow(currentTargets.states[i], before, after, nextTargets)) {
           matchStart = currentTargets.begins[i];
           matchEnd = at;
         }
       }
       nextTargets.begin = at;
-      if (matchStart < 0 && follow(begin, before, side, nextTargets)) {
+      if (matchStart < 0 && follow(begin, before, after, nextTargets)) {
         matchStart = at;
         matchEnd = at;
       }

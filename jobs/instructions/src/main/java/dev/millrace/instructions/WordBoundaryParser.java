@@ -86,10 +86,10 @@ final class WordBoundaryParser {
 
   private RegexNode repeated(RegexNode part) {
     if (consume("*")) {
-      return new RegexNode.Repeat(part, 0, RegexNode.Repeat.ANY);
+      return new RegexNode.Repeat(part, 0, RegexNode.Repeat.UNLIMITED);
     }
     if (consume("+")) {
-      return new RegexNode.Repeat(part, 1, RegexNode.Repeat.ANY);
+      return new RegexNode.Repeat(part, 1, RegexNode.Repeat.UNLIMITED);
     }
     if (consume("?")) {
       return new RegexNode.Repeat(part, 0, 1);
@@ -101,7 +101,7 @@ final class WordBoundaryParser {
       return new RegexNode.Repeat(
           part,
           Integer.parseInt(bounds[0]),
-          bounds[1].isEmpty() ? RegexNode.Repeat.ANY : Integer.parseInt(bounds[1]));
+          bounds[1].isEmpty() ? RegexNode.Repeat.UNLIMITED : Integer.parseInt(bounds[1]));
     }
     return part;
   }

@@ -37,7 +37,7 @@ final class WordBoundaryPattern implements LinePattern {
   private WordBoundaryPattern(List<State> states, int startState) {
     this.states = states;
     this.startState = startState;
-    this.kinds = kinds(states);
+    this.kinds = byteClasses(states);
   }
 
   /// @param regex in the syntax of [WordBoundaryParser]
@@ -55,7 +55,7 @@ final class WordBoundaryPattern implements LinePattern {
 
   /// Assigns each byte an equivalence class, numbered from 0. Bytes that no state distinguishes
   /// share a class. There are at most 256 classes, which are stored as unsigned bytes.
-  private static byte[] kinds(List<State> states) {
+  private static byte[] byteClasses(List<State> states) {
     List<BitSet> sets = new ArrayList<>();
     BitSet words = new BitSet();
     for (int b = 0; b < 256; b++) {
@@ -78,10 +78,10 @@ final class WordBoundaryPattern implements LinePattern {
         outside[kinds[b]] |= !set.get(b);
       }
       for (int b = 0; b < 256; b++) {
-        int kind = kinds[b];
-        if (set.get(b) && outside[kind]) {
-          inside[kind] = inside[kind] < 0 ? count++ : inside[kind];
-          kinds[b] = inside[kind];
+        int byteClass = kinds[b];
+        if (set.get(b) && outside[byteClass]) {
+          inside[byteClass] = inside[byteClass] < 0 ? count++ : inside[byteClass];
+          kinds[b] = inside[byteClass];
         }
       }
     }
@@ -130,14 +130,14 @@ final class WordBoundaryPattern implements LinePattern {
 
     private int repeat(RegexNode.Repeat repeat, int next) throws BadPatternException {
       int startState = next;
-      if (repeat.most() == RegexNode.Repeat.ANY) {
+      if (repeat.max() == RegexNode.Repeat.UNLIMITED) {
         startState = add(new State.Fork(next, next));
         states.set(startState, new State.Fork(compile(repeat.part(), startState), next));
       }
-      for (int i = repeat.least(); i < repeat.most(); i++) {
+      for (int i = repeat.min(); i < repeat.max(); i++) {
         startState = add(new State.Fork(compile(repeat.part(), startState), next));
       }
-      for (int i = 0; i < repeat.least(); i++) {
+      for (int i = 0; i < repeat.min(); i++) {
         startState = compile(repeat.part(), startState);
       }
       return startState;

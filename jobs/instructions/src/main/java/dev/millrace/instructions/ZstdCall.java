@@ -41,7 +41,7 @@ record ZstdCall(int level) implements Call {
         level <= MAX_FAST_LEVEL
             ? context.cached(ZstdFrameAtOnce.class, ZstdFrameAtOnce::new)
             : context.cached(ZstdFrameByStream.class, ZstdFrameByStream::new);
-    long frameBytes = frames.longestBytes();
+    long frameBytes = frames.maxFrameBytes();
     long pieceLeft = input.sizeBytes();
     long frameLeft = Math.min(frameBytes, pieceLeft);
     frames.begin(level, frameLeft);
@@ -54,8 +54,8 @@ record ZstdCall(int level) implements Call {
           frameLeft = Math.min(frameBytes, pieceLeft);
           frames.begin(level, frameLeft);
         }
-        int most = (int) Math.min(buffer.length, frameLeft);
-        int n = input.read(segment, position, buffer, 0, most);
+        int maxBytes = (int) Math.min(buffer.length, frameLeft);
+        int n = input.read(segment, position, buffer, 0, maxBytes);
         frames.add(buffer, n, output, context);
         position += n;
         frameLeft -= n;
@@ -69,7 +69,7 @@ record ZstdCall(int level) implements Call {
   /// Compresses one frame after another.
   interface FrameSink extends AutoCloseable {
     /// The maximum uncompressed size of a frame.
-    long longestBytes();
+    long maxFrameBytes();
 
     /// Begins a frame with exactly `sizeBytes` of content.
     void begin(int level, long sizeBytes);

@@ -26,7 +26,7 @@ final class ZstdFrameAtOnce implements ZstdCall.FrameSink {
   private final byte[] compressed = new byte[STEP_BYTES];
 
   @Override
-  public long longestBytes() {
+  public long maxFrameBytes() {
     return FRAME_BYTES;
   }
 

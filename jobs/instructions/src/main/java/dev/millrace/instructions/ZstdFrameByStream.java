@@ -22,7 +22,7 @@ final class ZstdFrameByStream implements ZstdCall.FrameSink {
   private final byte[] compressed = new byte[STEP_BYTES];
 
   @Override
-  public long longestBytes() {
+  public long maxFrameBytes() {
     return Long.MAX_VALUE;
   }
 

@@ -54,7 +54,7 @@ final class ZstdFrames implements AutoCloseable {
       if (!source.hasRemaining()) {
         source
             .clear()
-            .put(from.buffer(), from.from(), Math.min(STEP_BYTES, from.available()))
+            .put(from.buffer(), from.bufferOffset(), Math.min(STEP_BYTES, from.available()))
             .flip();
       }
       int before = source.position();

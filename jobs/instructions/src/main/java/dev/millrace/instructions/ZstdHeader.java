@@ -28,7 +28,7 @@ record ZstdHeader(long windowBytes, long dictionary) {
   static ZstdHeader peek(CompressedSource source) {
     int availableBytes = source.require(LONGEST_BYTES);
     byte[] bytes = new byte[LONGEST_BYTES];
-    System.arraycopy(source.buffer(), source.from(), bytes, 0, availableBytes);
+    System.arraycopy(source.buffer(), source.bufferOffset(), bytes, 0, availableBytes);
     int at = MAGIC_BYTES;
     int descriptor = bytes[at++] & 0xff;
     boolean single = (descriptor & SINGLE_SEGMENT) != 0;

@@ -174,7 +174,7 @@ final class GrepTest {
   /// Longer than a read, than the buffer, and than a piece.
   @Test
   void findsInLongLines() throws Exception {
-    byte[] input = new byte[LineBuffer.LONGEST_LINE_BYTES];
+    byte[] input = new byte[LineBuffer.MAX_LINE_BYTES];
     java.util.Arrays.fill(input, (byte) 'x');
     input[10] = '\n';
     input[2_000_000] = 'a';
@@ -186,7 +186,7 @@ final class GrepTest {
 
   @Test
   void aLineWithoutEndIsRefused() {
-    byte[] input = new byte[LineBuffer.LONGEST_LINE_BYTES + 1];
+    byte[] input = new byte[LineBuffer.MAX_LINE_BYTES + 1];
     assertThatThrownBy(
             () -> run.answer(List.of("grep", "x"), List.of("zeros"), List.of(input), List.of()))
         .isInstanceOfSatisfying(

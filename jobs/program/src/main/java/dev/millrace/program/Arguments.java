@@ -21,13 +21,13 @@ import java.util.Optional;
 /// "word". An instance is used once, by one thread.
 final class Arguments {
   private final InstructionInfo instruction;
-  private final KnownOptions known;
+  private final KnownOptions knownOptions;
   private final List<KnownOptions.GivenOption> options = new ArrayList<>();
   private final List<String> words = new ArrayList<>();
 
   private Arguments(InstructionInfo instruction) {
     this.instruction = instruction;
-    this.known = new KnownOptions(instruction);
+    this.knownOptions = new KnownOptions(instruction);
   }
 
   /// @throws MillraceException INVALID_ARGUMENT
@@ -55,7 +55,7 @@ final class Arguments {
         words.add(argument);
         continue;
       }
-      switch (known.read(argument)) {
+      switch (knownOptions.read(argument)) {
         case Word.Unknown unknown when unknown.why().equals(KnownOptions.NOT_KNOWN) ->
             throw unknown(argument);
         case Word.Unknown unknown ->
@@ -68,16 +68,16 @@ final class Arguments {
             if (++i == arguments.size()) {
               throw instruction.invalid("option " + last.typed(), "its value is missing");
             }
-            options.add(known.withValue(last, arguments.get(i)));
+            options.add(knownOptions.withValue(last, arguments.get(i)));
           }
         }
       }
     }
-    Optional<KnownOptions.GivenOption> lacking =
+    Optional<KnownOptions.GivenOption> unsupportedOption =
         options.stream().filter(KnownOptions.GivenOption::lacking).findFirst();
-    if (lacking.isPresent()) {
+    if (unsupportedOption.isPresent()) {
       throw MillraceException.invalid(
-          known.lacking(lacking.get().typed(), arguments, List.of(), false));
+          knownOptions.lacking(unsupportedOption.get().typed(), arguments, List.of(), false));
     }
   }
 
@@ -87,7 +87,7 @@ final class Arguments {
 
   /// Returns the declared positional arguments that have not been given yet, in order.
   private List<Option> missingPositionals(List<Given> given) {
-    return options.stream().anyMatch(known::givesPattern)
+    return options.stream().anyMatch(knownOptions::givesPattern)
         ? List.of()
         : instruction.options().stream()
             .filter(option -> option.use() == Use.WORD)
@@ -128,7 +128,7 @@ final class Arguments {
     switch (given.option().value()) {
       case Value.Flag _, Value.Text _ -> {}
       case Value.Range range -> {
-        if (!isIn(range, value)) {
+        if (!isWithinRange(range, value)) {
           throw instruction.invalid(
               shown, "not a whole number from " + range.least() + " to " + range.most());
         }
@@ -143,7 +143,7 @@ final class Arguments {
     }
   }
 
-  private static boolean isIn(Value.Range range, String value) {
+  private static boolean isWithinRange(Value.Range range, String value) {
     try {
       int number = Integer.parseInt(value);
       return number >= range.least() && number <= range.most();
@@ -159,11 +159,11 @@ final class Arguments {
 
   private void requireAll(List<Given> given) {
     for (Option option : instruction.options()) {
-      boolean lacks = given.stream().noneMatch(one -> one.option().equals(option));
-      if (lacks && option.use() == Use.REQUIRED) {
+      boolean absent = given.stream().noneMatch(one -> one.option().equals(option));
+      if (absent && option.use() == Use.REQUIRED) {
         throw instruction.invalid("option " + option.typed().getLast(), "missing");
       }
-      if (lacks && option.usual().isEmpty() && missingPositionals(given).contains(option)) {
+      if (absent && option.usual().isEmpty() && missingPositionals(given).contains(option)) {
         throw instruction.invalid(option.name(), "missing");
       }
     }

@@ -83,13 +83,13 @@ public interface Call {
   }
 
   /// The maximum number of inputs that a job may have. At least 1.
-  default int mostInputs() {
+  default int maxInputs() {
     return Integer.MAX_VALUE;
   }
 
   /// Returns the names of the resources whose limits this machine can't enforce for the program.
   /// Always empty, except for programs that start processes.
-  default List<String> notLimited() {
+  default List<String> unenforcedLimits() {
     return List.of();
   }
 

@@ -31,12 +31,12 @@ public enum InputKind {
   }
 
   /// The name of the task counter that counts inputs of this kind.
-  public String counter() {
+  public String counterName() {
     return "inputs " + name();
   }
 
   /// Whether this kind of input consists of lines that end with a newline byte.
-  public boolean text() {
+  public boolean isText() {
     return switch (this) {
       case LINES, CSV, FASTA, FASTQ, SDF, VCF, SAM, ONE_RECORD, DOCUMENT -> true;
       case WIDE_TEXT, COMPRESSED, ARCHIVE, BINARY -> false;
@@ -44,10 +44,10 @@ public enum InputKind {
   }
 
   boolean isSplittable() {
-    return text() && this != ONE_RECORD && this != DOCUMENT;
+    return isText() && this != ONE_RECORD && this != DOCUMENT;
   }
 
-  String words() {
+  String description() {
     return description;
   }
 }

@@ -52,7 +52,7 @@ public final class Instructions {
   }
 
   /// Plug-ins that could not be loaded.
-  public List<SkippedPlugin> leftOut() {
+  public List<SkippedPlugin> skippedPlugins() {
     return skippedPlugins;
   }
 
@@ -70,7 +70,7 @@ public final class Instructions {
       return found;
     }
     Optional<SkippedPlugin> plugin =
-        skippedPlugins.stream().filter(one -> one.mayHave(name)).findFirst();
+        skippedPlugins.stream().filter(one -> one.mayProvide(name)).findFirst();
     throw plugin
         .map(one ->
             new MillraceException(

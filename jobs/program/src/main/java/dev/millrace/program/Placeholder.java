@@ -26,7 +26,7 @@ public final class Placeholder {
   private Placeholder() {}
 
   /// Returns the replacement strings in a command that GNU parallel supports but Millrace does not.
-  static List<String> unsupported(String command) {
+  static List<String> findUnsupported(String command) {
     return GNU_PARALLEL_PLACEHOLDER
         .matcher(command)
         .results()
@@ -36,7 +36,7 @@ public final class Placeholder {
   }
 
   /// Whether a command refers to its input through `{}` or the variable `MILLRACE_FILE`.
-  public static boolean isIn(String command) {
+  public static boolean refersToInput(String command) {
     return replace(command).contains(VARIABLE);
   }
 
@@ -77,16 +77,16 @@ public final class Placeholder {
     } else if (first == '"' || first == '(') {
       openDelimiters.push(first);
     } else if (command.startsWith("$'", at)) {
-      return after(command, '\'', at + 2, true);
+      return indexAfter(command, '\'', at + 2, true);
     } else if (first == '\'') {
-      return after(command, '\'', at + 1, false);
+      return indexAfter(command, '\'', at + 1, false);
     } else if (first == '#' && (at == 0 || " \t\n;&|(".indexOf(command.charAt(at - 1)) >= 0)) {
-      return after(command, '\n', at, false);
+      return indexAfter(command, '\n', at, false);
     }
     return at + 1;
   }
 
-  private static int after(String command, char last, int from, boolean escapes) {
+  private static int indexAfter(String command, char last, int from, boolean escapes) {
     int at = from;
     while (at < command.length() && command.charAt(at) != last) {
       at += escapes && command.charAt(at) == '\\' ? 2 : 1;

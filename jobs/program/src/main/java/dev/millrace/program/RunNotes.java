@@ -71,10 +71,11 @@ public final class RunNotes {
     List<String> all =
         notes.stream().map(note -> Text.printable(note, NOTE_CHARS)).distinct().toList();
     for (int i = 0; i < Math.min(all.size(), MAX_NOTES); i++) {
-      context.add(NOTE + all.get(i), i);
+      context.addToCounter(NOTE + all.get(i), i);
     }
     if (all.size() > MAX_NOTES) {
-      context.add(NOTE + "further notes are not shown: " + (all.size() - MAX_NOTES), MAX_NOTES);
+      context.addToCounter(
+          NOTE + "further notes are not shown: " + (all.size() - MAX_NOTES), MAX_NOTES);
     }
   }
 
@@ -91,7 +92,7 @@ public final class RunNotes {
 
   /// Whether a counter concerns the whole job. When a task runs the command separately on each
   /// input, only these counters are passed on from the individual runs.
-  public static boolean isForJob(String counter) {
+  public static boolean isJobWideCounter(String counter) {
     return counter.startsWith(DISCARDED)
         || counter.startsWith(NOTE)
         || counter.startsWith(STOPPED)
@@ -102,7 +103,7 @@ public final class RunNotes {
 
   /// Whether a task that already has `counters` may add `counter`. A task keeps only one more note,
   /// file name or process name than can be shown, regardless of how often it runs the command.
-  public static boolean hasRoom(Set<String> counters, String counter) {
+  public static boolean mayAddCounter(Set<String> counters, String counter) {
     if (counter.startsWith(NOTE)) {
       return counters.stream().filter(name -> name.startsWith(NOTE)).count() <= MAX_NOTES;
     }
@@ -113,7 +114,7 @@ public final class RunNotes {
   }
 
   /// Returns the tasks' notes, followed by the notes derived from the command's text.
-  public static List<String> all(Program program, List<String> ofTasks) {
+  public static List<String> withCommandNotes(Program program, List<String> ofTasks) {
     if (!(program instanceof Program.Executable command) || program.settings().keepBraces()) {
       return ofTasks;
     }
@@ -126,7 +127,7 @@ public final class RunNotes {
       notes.add(
           "standard input was empty, because {} was replaced with the input's path: --keep-braces passes {} through unchanged (for xargs), and --as-file confirms that you want the path");
     }
-    List<String> forms = Placeholder.unsupported(text);
+    List<String> forms = Placeholder.findUnsupported(text);
     if (!forms.isEmpty()) {
       notes.add(
           String.join(", ", forms)
@@ -139,15 +140,15 @@ public final class RunNotes {
   /// Builds notes from the counters of a job's finished tasks.
   ///
   /// @param pieces the results of the first stage
-  /// @param last the results of the last stage, which may be the first
-  public static List<String> ofTasks(
-      Program program, List<TaskResult> pieces, List<TaskResult> last) {
+  /// @param lastStage the results of the last stage, which may be the first
+  public static List<String> fromTaskCounters(
+      Program program, List<TaskResult> pieces, List<TaskResult> lastStage) {
     if (!(program instanceof Program.Executable command)) {
       return program.isQuery() ? reported(pieces) : List.of();
     }
     List<String> notes = inputKindNotes(command, pieces);
     notes.addAll(reported(pieces));
-    runs(command, pieces).ifPresent(notes::add);
+    splitInputWarning(command, pieces).ifPresent(notes::add);
     if (sum(pieces, ESCAPED_QUOTES) > 0) {
       notes.add(
           "a table escapes quotes with a backslash, so a row with a line break in a cell may have been split in two: add --split whole, or --split lines if each line is a row");
@@ -166,8 +167,8 @@ public final class RunNotes {
           "lines have several fields but no %s, so each whole line was a key, and lines with the same first field may have been reduced separately: set --key-separator to the character after the key, such as ' ' or ',', or to '\\t' if whole lines are the keys"
               .formatted(chosen.isEmpty() ? "tab" : "'" + Text.printable(chosen) + "'"));
     }
-    frequentKey(sum(pieces, LINES), last).ifPresent(notes::add);
-    List<TaskResult> all = Stream.concat(pieces.stream(), last.stream()).toList();
+    frequentKey(sum(pieces, LINES), lastStage).ifPresent(notes::add);
+    List<TaskResult> all = Stream.concat(pieces.stream(), lastStage.stream()).toList();
     names(all, DISCARDED)
         .ifPresent(files ->
             notes.add(
@@ -200,13 +201,13 @@ public final class RunNotes {
         command.cut().headerLines() > 0 || !command.settings().headerPrefix().isEmpty();
     List<String> notes = new ArrayList<>();
     for (InputKind kind : InputKind.values()) {
-      long count = sum(pieces, kind.counter());
+      long count = sum(pieces, kind.counterName());
       if (count > 0) {
         String hint =
             kind == InputKind.CSV && !passesHeader
                 ? "; --header 1 passes the first row to every piece"
                 : "";
-        notes.add(count + (count == 1 ? " input: " : " inputs: ") + kind.words() + hint);
+        notes.add(count + (count == 1 ? " input: " : " inputs: ") + kind.description() + hint);
       }
     }
     return notes;
@@ -215,13 +216,14 @@ public final class RunNotes {
   /// Returns a warning if the command ran several times on pieces of a split input and has no
   /// `--reduce` step. The `InputKind` counters are set only when Millrace chose how to split the
   /// input, so there is no warning if the user chose.
-  private static Optional<String> runs(Program.Executable command, List<TaskResult> pieces) {
-    boolean cut =
+  private static Optional<String> splitInputWarning(
+      Program.Executable command, List<TaskResult> pieces) {
+    boolean wasSplit =
         Stream.of(InputKind.values())
-            .anyMatch(kind -> kind.isSplittable() && sum(pieces, kind.counter()) > 0);
+            .anyMatch(kind -> kind.isSplittable() && sum(pieces, kind.counterName()) > 0);
     // A worker of release 0.2 does not count its runs.
     long runs = pieces.stream().mapToLong(piece -> piece.counters().getOrDefault(RUNS, 1L)).sum();
-    return cut && runs > 1 && command.reduce().isEmpty()
+    return wasSplit && runs > 1 && command.reduce().isEmpty()
         ? Optional.of(
             "the command ran "
                 + runs

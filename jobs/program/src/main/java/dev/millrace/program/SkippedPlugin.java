@@ -14,7 +14,7 @@ public record SkippedPlugin(String plugin, Set<String> names, String why) {
 
   /// Whether an instruction of this name probably belongs to this plug-in: its jar declares the
   /// name, or is named after it.
-  boolean mayHave(String name) {
+  boolean mayProvide(String name) {
     return names.contains(name)
         || (!name.isEmpty() && (plugin.startsWith(name + ".") || plugin.startsWith(name + "-")));
   }

@@ -12,7 +12,7 @@ public interface StagePlan {
   /// @param stage the number of the stage that has just finished, where 0 is the stage that
   ///   processes the input's pieces; never the last stage
   /// @param results the results of that stage, in order
-  Stage after(int stage, List<TaskResult> results);
+  Stage nextStage(int stage, List<TaskResult> results);
 
   /// Estimates how many more passes over the input's bytes the later stages will make.
   default int passes() {

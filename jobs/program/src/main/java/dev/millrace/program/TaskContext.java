@@ -69,7 +69,7 @@ public interface TaskContext {
   int task();
 
   /// The number of inputs of the job, including those that this piece does not touch.
-  int inputs();
+  int inputCount();
 
   /// The factor by which this attempt may exceed the job's limits. It is 1 at first, and larger
   /// after an attempt that reached a limit.
@@ -90,7 +90,7 @@ public interface TaskContext {
 
   /// Adds to a named counter. The tasks' counters are passed to the step that combines their
   /// results.
-  void add(String counter, long amount);
+  void addToCounter(String counter, long amount);
 
   /// Returns the current input followed by its companion files (related files that are passed along
   /// with it), each with its label. The list is empty if the job has no companions.

@@ -20,7 +20,7 @@ enum Architecture {
   }
 
   /// Returns the architecture with this Java name, such as `amd64`.
-  static Optional<Architecture> named(String name) {
+  static Optional<Architecture> fromJavaName(String name) {
     for (Architecture architecture : values()) {
       if (architecture.javaName.equals(name)) {
         return Optional.of(architecture);

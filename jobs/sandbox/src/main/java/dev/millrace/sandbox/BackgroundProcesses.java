@@ -26,7 +26,8 @@ public final class BackgroundProcesses {
   private static final String HOLD_SECONDS = "2147483";
 
   /// The shell command that keeps the sandbox alive until it is killed.
-  public static final String HOLD = "${" + HostTools.VARIABLE + ":-/bin/}sleep " + HOLD_SECONDS;
+  public static final String HOLD =
+      "${" + HostTools.PREFIX_VARIABLE + ":-/bin/}sleep " + HOLD_SECONDS;
 
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -64,8 +65,8 @@ public final class BackgroundProcesses {
   private record Progress(long cpuNanos, Map<Long, Long> writtenBytes) {
     static Progress of(List<ProcessStat> processes) {
       Map<Long, Long> written = new HashMap<>();
-      processes.forEach(
-          process -> written.put(process.id(), process.numbers("io").getOrDefault("wchar", 0L)));
+      processes.forEach(process ->
+          written.put(process.id(), process.readNumericFields("io").getOrDefault("wchar", 0L)));
       written.values().removeIf(bytes -> bytes == 0);
       return new Progress(processes.stream().mapToLong(ProcessStat::cpuNanos).sum(), written);
     }
@@ -134,9 +135,9 @@ public final class BackgroundProcesses {
   private List<ProcessStat> list(ProcessStat hold) {
     Map<Long, ProcessStat> all = new TreeMap<>();
     supervised.members().forEach(process -> all.put(process.id(), process));
-    ProcessStat own = all.remove(hold.id());
-    while (own != null) {
-      own = all.remove(own.parent());
+    ProcessStat ancestor = all.remove(hold.id());
+    while (ancestor != null) {
+      ancestor = all.remove(ancestor.parent());
     }
     return ended.getAsBoolean()
         ? List.of()
@@ -152,13 +153,13 @@ public final class BackgroundProcesses {
   private static boolean readsPipe(List<ProcessStat> processes, ProcessStat hold) {
     // If even the standard input of `hold` can't be inspected, as can happen to root in a
     // container, assume that some process reads a pipe.
-    return input(hold).isEmpty()
+    return stdinTarget(hold).isEmpty()
         || processes.stream()
-            .map(BackgroundProcesses::input)
-            .anyMatch(input -> input.startsWith("pipe:") && !input.equals(input(hold)));
+            .map(BackgroundProcesses::stdinTarget)
+            .anyMatch(input -> input.startsWith("pipe:") && !input.equals(stdinTarget(hold)));
   }
 
-  private static String input(ProcessStat process) {
+  private static String stdinTarget(ProcessStat process) {
     try {
       return Files.readSymbolicLink(Path.of("/proc/" + process.id() + "/fd/0")).toString();
     } catch (IOException _) {

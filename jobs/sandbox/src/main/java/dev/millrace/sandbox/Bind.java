@@ -9,8 +9,8 @@ import java.nio.file.Path;
 /// sees at a path of its choice.
 ///
 /// @param host the path on this machine. The Unix user that runs programs must be able to open it,
-///   as with a path in [Sandbox#viewFolder]. This process never opens it, so it may be in a FUSE
-///   mount that this process serves
+///   as with a path in [Sandbox#readOnlyFolderParent]. This process never opens it, so it may be in
+///   a FUSE mount that this process serves
 /// @param inside the path in the sandbox. It is absolute and normalized, and need not exist in the
 ///   image
 /// @param folder whether `host` is a folder rather than a file

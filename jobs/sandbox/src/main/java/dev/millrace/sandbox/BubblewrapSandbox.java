@@ -43,7 +43,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   private @Nullable SandboxResources resources;
 
   @GuardedBy("this")
-  private @Nullable ProgramStarter sandboxed;
+  private @Nullable ProgramStarter starter;
 
   /// Written only under this object's lock.
   private volatile @Nullable SandboxReport report;
@@ -83,9 +83,10 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
 
   @Override
   public synchronized SandboxReport report() {
-    SandboxReport known = report;
-    if (known != null && (known.complete() || clock.nanoTime() - testedNanos < RETEST_NANOS)) {
-      return known;
+    SandboxReport previousReport = report;
+    if (previousReport != null
+        && (previousReport.complete() || clock.nanoTime() - testedNanos < RETEST_NANOS)) {
+      return previousReport;
     }
     return retest();
   }
@@ -94,23 +95,25 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   /// skipped if the `FULL` level has already passed. A level that has passed is never replaced by a
   /// lower one or by a failure.
   public synchronized SandboxReport retest() {
-    SandboxReport known = report;
-    ProgramStarter proven = sandboxed;
-    if (known != null && known.complete() && known.level() == SandboxLevel.FULL) {
-      return known;
+    SandboxReport previousReport = report;
+    ProgramStarter previousStarter = starter;
+    if (previousReport != null
+        && previousReport.complete()
+        && previousReport.level() == SandboxLevel.FULL) {
+      return previousReport;
     }
     SandboxReport newReport;
     try {
       newReport = test();
     } catch (RuntimeException e) {
-      sandboxed = proven;
+      starter = previousStarter;
       throw e;
     }
-    if (known != null
-        && known.complete()
-        && !(newReport.complete() && newReport.level().isAtLeast(known.level()))) {
-      sandboxed = proven;
-      return known;
+    if (previousReport != null
+        && previousReport.complete()
+        && !(newReport.complete() && newReport.level().isAtLeast(previousReport.level()))) {
+      starter = previousStarter;
+      return previousReport;
     }
     report = newReport;
     testedNanos = clock.nanoTime();
@@ -140,20 +143,20 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   @GuardedBy("this")
   private SandboxReport test() {
 
-    if (Architecture.named(facts.architecture()).isEmpty()) {
+    if (Architecture.fromJavaName(facts.architecture()).isEmpty()) {
       return failedReport(
           IsolationProperty.SYSTEM_CALLS,
           "no filter for the architecture " + facts.architecture(),
           "run programs on a node with x86-64 or AArch64");
     }
-    Optional<String> unfit = shared.problem(facts.root());
-    if (unfit.isPresent()) {
+    Optional<String> sharedFolderProblem = shared.problem(facts.runsAsRoot());
+    if (sharedFolderProblem.isPresent()) {
       return failedReport(
           IsolationProperty.HOST_FILES,
-          unfit.get(),
+          sharedFolderProblem.get(),
           "correct it, or change compute.sandbox-folders");
     }
-    Optional<Path> exposed = facts.root() ? Optional.empty() : shared.exposedSecret();
+    Optional<Path> exposed = facts.runsAsRoot() ? Optional.empty() : shared.exposedSecret();
     if (exposed.isPresent()) {
       return failedReport(
           IsolationProperty.HOST_FILES,
@@ -161,14 +164,15 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
           "move it out of /usr, for example to /var/lib/millrace");
     }
     SandboxResources open = resources();
-    if (open.shown().isEmpty()) {
+    if (open.exposedFiles().isEmpty()) {
       return failedReport(
           IsolationProperty.HOST_FILES,
           "none of " + facts.publicFolders() + " can be created so that all users can enter it",
           "create one of them as root");
     }
     try {
-      return testBestLevel(open, HostView.of(Path.of("/"), clock).with(shared.folders()));
+      return testBestLevel(
+          open, HostView.of(Path.of("/"), clock).withSharedFolders(shared.folders()));
     } catch (IOException e) {
       throw new MillraceException(
           ErrorCode.IO_ERROR, "folders of this machine: " + e + ": check the disk", e);
@@ -178,7 +182,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   @GuardedBy("this")
   private SandboxReport testBestLevel(SandboxResources open, HostView view) throws IOException {
     Optional<Path> bubblewrap = facts.tool("bwrap");
-    Optional<Path> setpriv = facts.root() ? facts.tool("setpriv") : Optional.empty();
+    Optional<Path> setpriv = facts.runsAsRoot() ? facts.tool("setpriv") : Optional.empty();
     String title = IsolationProperty.BUBBLEWRAP.title();
     if (bubblewrap.isEmpty()) {
       return testLauncher(
@@ -186,7 +190,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
           view,
           Property.missingOptional(title, "it is not installed", SandboxAdvice.INSTALL_BUBBLEWRAP));
     }
-    if (facts.root() && setpriv.isEmpty()) {
+    if (facts.runsAsRoot() && setpriv.isEmpty()) {
       return testLauncher(
           open,
           view,
@@ -196,12 +200,12 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     var bubblewrapStarter =
         new BubblewrapStarter(
             open,
-            open.shown().orElseThrow(),
+            open.exposedFiles().orElseThrow(),
             view,
             open.shells(shell()),
             new Tools(bubblewrap.get(), setpriv),
             optionsFilter);
-    sandboxed = bubblewrapStarter;
+    starter = bubblewrapStarter;
     SelfTest test = new SelfTest(open, bubblewrapStarter);
     Optional<String> problem = test.startProblem();
     if (problem.isEmpty()) {
@@ -213,16 +217,19 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
             open,
             view,
             Property.missingOptional(
-                IsolationProperty.NAMESPACES.title(), why, SandboxAdvice.namespaces(why, facts)))
-        : test.stopped(why);
+                IsolationProperty.NAMESPACES.title(),
+                why,
+                SandboxAdvice.forSetupFailure(why, facts)))
+        : test.startFailureReport(why);
   }
 
   @GuardedBy("this")
-  private SandboxReport testLauncher(SandboxResources open, HostView view, Property lacking) {
+  private SandboxReport testLauncher(
+      SandboxResources open, HostView view, Property missingFacility) {
     try {
       var landlockStarter = new LandlockStarter(open, view, shell());
-      sandboxed = landlockStarter;
-      return new SelfTest(open, landlockStarter).run(List.of(lacking));
+      starter = landlockStarter;
+      return new SelfTest(open, landlockStarter).run(List.of(missingFacility));
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.IO_ERROR) {
         throw e;
@@ -230,8 +237,9 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
       return new SandboxReport(
           SandboxLevel.RESTRICTED,
           List.of(
-              lacking,
-              Property.missing("launcher", String.valueOf(e.getMessage()), lacking.remedy())));
+              missingFacility,
+              Property.missing(
+                  "launcher", String.valueOf(e.getMessage()), missingFacility.remedy())));
     }
   }
 
@@ -247,7 +255,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   /// folder and elsewhere on the machine. Otherwise this would happen on first use.
   ///
   /// @return whether there were leftovers, in which case the sandbox is now set up
-  public synchronized boolean removeRemains() {
+  public synchronized boolean removeLeftovers() {
     if (Files.exists(folder)) {
       try {
         resources();
@@ -262,7 +270,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   /// Removes the sandbox's copies of files that no longer exist, and stops idle launchers.
   public synchronized void removeOrphans() {
     if (resources != null) {
-      resources.shown().ifPresent(ExposedFiles::removeOrphans);
+      resources.exposedFiles().ifPresent(ExposedFiles::removeOrphans);
       resources.launchers().removeIdle();
     }
   }
@@ -287,16 +295,17 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
       return refuseIfWrongPlatform(request)
           .orElseGet(() -> new UnsandboxedStarter(resources(), shell()).start(request));
     }
-    ProgramStarter start = requireTestedStart();
+    ProgramStarter start = requireTestedStarter();
     if (request.image().isPresent()) {
-      report().requireImages("image");
+      report().requireImageSupport("image");
     }
     return refuseIfWrongPlatform(request).orElseGet(() -> start.start(request));
   }
 
   @Override
   public RunningProgram start(SandboxRequest request, CommandRun run) {
-    if (request.unsandboxed() || !(requireTestedStart() instanceof BubblewrapStarter bubblewrap)) {
+    if (request.unsandboxed()
+        || !(requireTestedStarter() instanceof BubblewrapStarter bubblewrap)) {
       return start(run.wrapped(request));
     }
     Optional<String> sharing =
@@ -312,19 +321,19 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   }
 
   @Override
-  public Path viewFolder() {
+  public Path readOnlyFolderParent() {
     return resources().viewFolder();
   }
 
   @Override
   public Path newEnvironmentFolder() {
-    var _ = requireTestedStart();
+    var _ = requireTestedStarter();
     return resources().newEnvironmentFolder();
   }
 
   @Override
   public Path scratchMountPoint() {
-    var _ = requireTestedStart();
+    var _ = requireTestedStarter();
     try {
       return resources().scratch().orElseThrow().mountPoint();
     } catch (IOException e) {
@@ -333,9 +342,9 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     }
   }
 
-  private synchronized ProgramStarter requireTestedStart() {
+  private synchronized ProgramStarter requireTestedStarter() {
     SandboxReport found = report();
-    ProgramStarter start = sandboxed;
+    ProgramStarter start = starter;
     if (!found.complete() || start == null) {
       throw new MillraceException(ErrorCode.SANDBOX_INCOMPLETE, found.refusal());
     }
@@ -347,7 +356,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   /// platform.
   private Optional<RunningProgram> refuseIfWrongPlatform(SandboxRequest request) {
     String program = request.command().getFirst();
-    Optional<Architecture> here = Architecture.named(facts.architecture());
+    Optional<Architecture> here = Architecture.fromJavaName(facts.architecture());
     for (ReadOnlyFile file : request.files()) {
       if (here.isPresent() && file.inside().equals(program)) {
         try {

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /// process, so a sandbox needs only bubblewrap's two processes in addition to the program.
 final class BubblewrapStarter implements ProgramStarter {
   private final SandboxResources resources;
-  private final ExposedFiles shown;
+  private final ExposedFiles exposedFiles;
   private final HostView view;
   private final WarmShells shells;
   private final Tools tools;
@@ -33,19 +33,19 @@ final class BubblewrapStarter implements ProgramStarter {
   /// @param setpriv present only if this process runs as root
   record Tools(Path bubblewrap, Optional<Path> setpriv) {}
 
-  /// @param shown makes the host's files available to programs
+  /// @param exposedFiles makes the host's files available to programs
   /// @param optionsFilter changes bubblewrap's options, so that a test can see the self-test fail;
   ///   otherwise returns them unchanged
   BubblewrapStarter(
       SandboxResources resources,
-      ExposedFiles shown,
+      ExposedFiles exposedFiles,
       HostView view,
       WarmShells shells,
       Tools tools,
       UnaryOperator<List<String>> optionsFilter)
       throws IOException {
     this.resources = resources;
-    this.shown = shown;
+    this.exposedFiles = exposedFiles;
     this.view = view;
     this.shells = shells;
     this.tools = tools;
@@ -91,7 +91,8 @@ final class BubblewrapStarter implements ProgramStarter {
   private SupervisedProcess startOnce(
       SandboxRequest request, List<String> moreOptions, List<Path> inputs) {
     if (request.image().isEmpty()) {
-      return start(request, StartScript.gated(shell(), request.command()), moreOptions, inputs);
+      return start(
+          request, StartScript.afterSandboxSetup(shell(), request.command()), moreOptions, inputs);
     }
     resources.copyHostTools();
     return start(
@@ -104,7 +105,7 @@ final class BubblewrapStarter implements ProgramStarter {
   /// Starts a program in a sandbox that has its own range of [ProcessIds].
   SupervisedProcess startWithNewIds(SandboxRequest request) {
     SupervisedProcess supervised =
-        startOnce(request, BwrapOptions.BLOCK, List.of(Path.of("/proc/self/fd/0")));
+        startOnce(request, BwrapOptions.WAIT_BEFORE_START, List.of(Path.of("/proc/self/fd/0")));
     try {
       supervised.awaitNamespaces().ifPresent(ids::setNextPid);
       supervised.stdin().write('\n');
@@ -117,7 +118,7 @@ final class BubblewrapStarter implements ProgramStarter {
 
   /// Sets the next process id in the sandbox that `firstProcess` belongs to. See
   /// [ProcessIds#setNextPid].
-  void varyIds(Path firstProcess) {
+  void setNextPid(Path firstProcess) {
     ids.setNextPid(firstProcess);
   }
 
@@ -127,14 +128,14 @@ final class BubblewrapStarter implements ProgramStarter {
   /// @param pipes three pipes, which the shell receives as descriptors 3 to 5
   SupervisedProcess startInit(SandboxRequest request, List<Path> pipes) throws IOException {
     for (Path pipe : pipes) {
-      handOver(pipe);
+      giveToSandboxUser(pipe);
     }
     List<String> init = List.of(BwrapOptions.INIT, "-s");
     Path program = shell();
     if (request.image().isPresent()) {
       resources.copyHostTools();
       init = HostTools.commandWithLoader(BwrapOptions.INIT, "sh", "-s");
-      program = HostTools.loader(shown);
+      program = HostTools.loader(exposedFiles);
     }
     return start(
         request.withCommandAndDefaultVariables(init),
@@ -148,11 +149,11 @@ final class BubblewrapStarter implements ProgramStarter {
     WarmShells.Shell shell = shells.take();
     return shell
         .cleanup()
-        .orUndo(() -> {
+        .runOrCleanUp(() -> {
           List<Path> files = new ArrayList<>();
           for (ReadOnlyFile file : request.files()) {
-            Path open = shown.show(file.host(), file.folder());
-            shell.cleanup().add(() -> shown.release(open));
+            Path open = exposedFiles.expose(file.host(), file.folder());
+            shell.cleanup().add(() -> exposedFiles.release(open));
             files.add(open);
           }
           boolean hasScratch = request.image().filter(ImageRoot::replacesScratch).isEmpty();
@@ -165,7 +166,7 @@ final class BubblewrapStarter implements ProgramStarter {
               optionsFilter.apply(
                   BwrapOptions.of(
                       view,
-                      shown,
+                      exposedFiles,
                       request,
                       files,
                       scratch.map(DiskScratch.Folder::path),
@@ -176,7 +177,7 @@ final class BubblewrapStarter implements ProgramStarter {
           if (level() == SandboxLevel.WATCHED) {
             PolledGroup.preferAsOomVictim(shell.process().pid());
             cgroup =
-                PolledGroup.inNamespace(
+                PolledGroup.forBubblewrap(
                     cgroup,
                     shell.process().toHandle(),
                     request.limits(),
@@ -197,7 +198,7 @@ final class BubblewrapStarter implements ProgramStarter {
 
   /// Transfers ownership of a pipe to the programs' user. A program that opens `/dev/stdin` reopens
   /// its pipe, which only the owner may do.
-  private void handOver(Path pipe) throws IOException {
+  private void giveToSandboxUser(Path pipe) throws IOException {
     if (tools.setpriv().isPresent()) {
       Files.setAttribute(pipe, "unix:uid", RunAs.UNPRIVILEGED_HOST_ID);
     }
@@ -206,7 +207,7 @@ final class BubblewrapStarter implements ProgramStarter {
   private void handOverStreams(Process shell) {
     try {
       for (int stream = 0; stream <= 2; stream++) {
-        handOver(Path.of("/proc/" + shell.pid() + "/fd/" + stream));
+        giveToSandboxUser(Path.of("/proc/" + shell.pid() + "/fd/" + stream));
       }
     } catch (IOException _) {
       // Either the shell has ended and will report why, or root lacks the permission, which only
@@ -250,7 +251,7 @@ final class BubblewrapStarter implements ProgramStarter {
 
   /// Returns the additional host paths that sandboxed programs can see: files that installed
   /// software needs, and the folders that an administrator has shared.
-  List<String> furtherPaths() {
+  List<String> extraVisiblePaths() {
     return Stream.concat(
             view.installed().exposedPaths().stream().map(InstalledFiles.ExposedPath::inside),
             view.shared().stream().map(Path::toString))

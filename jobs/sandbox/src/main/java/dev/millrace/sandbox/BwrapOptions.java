@@ -39,7 +39,7 @@ final class BwrapOptions {
   static final List<String> FOR_IMAGE = List.of("--as-pid-1");
 
   /// Makes bubblewrap wait for one byte on descriptor 3 before it starts the program.
-  static final List<String> BLOCK = List.of("--block-fd", "3");
+  static final List<String> WAIT_BEFORE_START = List.of("--block-fd", "3");
 
   /// The options that are newer than bubblewrap 0.4. Where they are missing, the seccomp filter,
   /// polling and an empty environment take their place.
@@ -50,7 +50,8 @@ final class BwrapOptions {
   /// Returns the options for a request.
   ///
   /// @param view the host's system files that programs may see
-  /// @param shown the folder of files that the sandbox prepares for programs, such as `/etc/passwd`
+  /// @param exposedFiles the folder of files that the sandbox prepares for programs, such as
+  ///   `/etc/passwd`
   /// @param files the paths at which bubblewrap can open the files of `request`, in the same order
   /// @param onDisk the folder for `/tmp`, or empty if `/tmp` is in memory
   /// @param extraOptions additional options, which can add files
@@ -58,7 +59,7 @@ final class BwrapOptions {
   ///   support
   static List<String> of(
       HostView view,
-      ExposedFiles shown,
+      ExposedFiles exposedFiles,
       SandboxRequest request,
       List<Path> files,
       Optional<Path> onDisk,
@@ -70,26 +71,29 @@ final class BwrapOptions {
     add(options, "--unshare-uts --unshare-cgroup --die-with-parent --new-session --cap-drop ALL");
     add(options, "--hostname sandbox --uid " + RunAs.SANDBOX_ID + " --gid " + RunAs.SANDBOX_ID);
     Optional<ImageMounts> image = request.image().map(root -> new ImageMounts(root, request));
-    options.addAll(image.map(ImageMounts::root).orElseGet(() -> hostFiles(view, shown)));
+    options.addAll(
+        image.map(ImageMounts::rootOptions).orElseGet(() -> hostFiles(view, exposedFiles)));
     add(options, "--proc /proc --dev /dev");
     long scratch = request.limits().scratchBytes();
     addTemporary(unsupportedOptions, options, "/dev/shm", request.limits().memoryBytes());
     onDisk.ifPresentOrElse(
         folder -> options.addAll(List.of("--bind", folder.toString(), "/tmp")),
         () -> addTemporary(unsupportedOptions, options, "/tmp", scratch));
-    if (request.image().map(ImageRoot::hasUsualFolders).orElse(true)) {
+    if (request.image().map(ImageRoot::usesDefaultLayout).orElse(true)) {
       add(options, "--dir /tmp/out --symlink tmp/out /out");
-      options.addAll(List.of("--ro-bind", PythonSite.folder(shown).toString(), PythonSite.INSIDE));
+      options.addAll(
+          List.of(
+              "--ro-bind", PythonSite.folder(exposedFiles).toString(), PythonSite.SANDBOX_PATH));
     }
     request.software().ifPresent(software -> addEnvironmentMounts(options, software));
     if (image.isPresent()) {
       options.addAll(
-          List.of("--ro-bind", HostTools.folder(shown).toString(), HostTools.MOUNT_POINT));
-      options.addAll(image.get().binds());
+          List.of("--ro-bind", HostTools.folder(exposedFiles).toString(), HostTools.MOUNT_POINT));
+      options.addAll(image.get().bindOptions());
     } else {
       view.shared().stream()
-          .filter(
-              folder -> request.software().stream().noneMatch(software -> software.hides(folder)))
+          .filter(folder ->
+              request.software().stream().noneMatch(software -> software.overlaps(folder)))
           .forEach(
               folder -> options.addAll(List.of("--ro-bind", folder.toString(), folder.toString())));
     }
@@ -111,12 +115,12 @@ final class BwrapOptions {
     return options;
   }
 
-  private static List<String> hostFiles(HostView view, ExposedFiles shown) {
+  private static List<String> hostFiles(HostView view, ExposedFiles exposedFiles) {
     List<String> options = new ArrayList<>(view.options());
     view.installed().exposedPaths().forEach(file -> options.addAll(file.options()));
-    options.addAll(List.of("--ro-bind", shown.passwd().toString(), "/etc/passwd"));
-    options.addAll(List.of("--ro-bind", shown.group().toString(), "/etc/group"));
-    options.addAll(List.of("--ro-bind", shown.hosts().toString(), "/etc/hosts"));
+    options.addAll(List.of("--ro-bind", exposedFiles.passwd().toString(), "/etc/passwd"));
+    options.addAll(List.of("--ro-bind", exposedFiles.group().toString(), "/etc/group"));
+    options.addAll(List.of("--ro-bind", exposedFiles.hosts().toString(), "/etc/hosts"));
     return options;
   }
 

@@ -13,7 +13,7 @@ interface Cgroup {
   void limit(SandboxLimits limits) throws IOException;
 
   /// The files to which a process writes its id to join the cgroup, before it executes the program.
-  List<Path> joins();
+  List<Path> procsFiles();
 
   /// Stops or continues all processes, and waits up to a second until this is done.
   ///
@@ -29,9 +29,9 @@ interface Cgroup {
 
   /// The processes in the group. The list is empty if the machine can't track them.
   default List<ProcessStat> members() {
-    return joins().isEmpty()
+    return procsFiles().isEmpty()
         ? List.of()
-        : ProcessStat.of(CgroupFiles.processes(joins().getFirst().resolveSibling("")));
+        : ProcessStat.of(CgroupFiles.processes(procsFiles().getFirst().resolveSibling("")));
   }
 
   /// Checks the limits, and returns the one for which the program must be killed now, or `NONE`.

@@ -9,7 +9,7 @@ interface CgroupFactory extends AutoCloseable {
   /// The number of processes in each cgroup that belong to the sandbox rather than the program:
   /// bubblewrap outside, and bubblewrap as the first process inside. They are added to the process
   /// limit.
-  int OWN_PROCESSES = 2;
+  int SANDBOX_PROCESSES = 2;
 
   /// The period over which the CPU quota is measured.
   long PERIOD_MICROS = 100_000;
@@ -32,7 +32,7 @@ interface CgroupFactory extends AutoCloseable {
   String remedy();
 
   /// Creates a group without limits. `name` must not be in use.
-  Cgroup make(String name) throws IOException;
+  Cgroup create(String name) throws IOException;
 
   /// Removes the folder that holds this factory's cgroups. All programs must have ended.
   @Override

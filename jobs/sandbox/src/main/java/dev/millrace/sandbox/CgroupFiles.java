@@ -35,7 +35,7 @@ final class CgroupFiles {
   }
 
   /// Writes to the file if it exists. Kernels differ in the files that they have.
-  static void writeIfThere(Path file, Object value) throws IOException {
+  static void writeIfExists(Path file, Object value) throws IOException {
     try {
       write(file, value);
     } catch (NoSuchFileException e) {
@@ -133,12 +133,12 @@ final class CgroupFiles {
   ///
   /// @param bases one parent cgroup in each hierarchy that was used. Each has a child for every
   ///   program execution
-  static void removeRemains(List<Path> bases) {
+  static void removeLeftovers(List<Path> bases) {
     List<Path> attempts = bases.stream().flatMap(base -> childGroups(base).stream()).toList();
     for (Path attempt : attempts) {
       killAll(attempt);
       try {
-        writeIfThere(attempt.resolve(FREEZER_STATE), "THAWED");
+        writeIfExists(attempt.resolve(FREEZER_STATE), "THAWED");
       } catch (IOException e) {
         // the kernel has removed it in the meantime
       }

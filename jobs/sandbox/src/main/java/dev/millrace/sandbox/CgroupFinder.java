@@ -55,7 +55,7 @@ final class CgroupFinder {
   }
 
   CgroupFactory open() throws IOException {
-    CgroupMounts mounts = CgroupMounts.parse(facts.mounts(), facts.groups());
+    CgroupMounts mounts = CgroupMounts.parse(facts.mounts(), facts.cgroupMembership());
     if (mounts.v1().keySet().stream().anyMatch(LIMITS::contains)) {
       return v1(mounts.v1());
     }
@@ -77,38 +77,38 @@ final class CgroupFinder {
   }
 
   private CgroupFactory v2(CgroupMounts.Place place) throws IOException {
-    Path own = place.own();
-    Path parent = own.getParent();
-    boolean inLeaf = own.endsWith(CgroupsV2.SUPERVISOR);
-    Path cgroup = inLeaf && parent != null ? parent : own;
-    Optional<String> rejection = rejection(cgroup, inLeaf);
+    Path currentCgroup = place.processCgroup();
+    Path parent = currentCgroup.getParent();
+    boolean inSupervisorLeaf = currentCgroup.endsWith(CgroupsV2.SUPERVISOR);
+    Path cgroup = inSupervisorLeaf && parent != null ? parent : currentCgroup;
+    Optional<String> rejection = rejection(cgroup, inSupervisorLeaf);
     if (rejection.isEmpty()) {
-      return subdivide(cgroup, facts.process());
+      return subdivide(cgroup, facts.processId());
     }
     String why = rejection.get();
-    if (facts.systemd()) {
-      switch (scopes.requestScope(place.group(), own)) {
+    if (facts.usesSystemd()) {
+      switch (scopes.requestScope(place.group(), currentCgroup)) {
         case Scopes.Response.Granted granted -> {
-          return given(granted);
+          return subdivideGrantedScope(granted);
         }
         case Scopes.Response.Refused refused -> why += "; " + refused.why();
       }
-      if (CgroupFiles.processes(cgroup).equals(List.of(facts.process())) && usable(cgroup)) {
-        return subdivide(cgroup, facts.process());
+      if (CgroupFiles.processes(cgroup).equals(List.of(facts.processId())) && usable(cgroup)) {
+        return subdivide(cgroup, facts.processId());
       }
     }
     return new NoCgroups(why, DELEGATION_ADVICE);
   }
 
   /// Returns the reason why a cgroup can't be subdivided, if there is one.
-  private Optional<String> rejection(Path cgroup, boolean inLeaf) {
+  private Optional<String> rejection(Path cgroup, boolean inSupervisorLeaf) {
     if (CgroupsV2.available(cgroup).isEmpty()) {
       return Optional.of("the cgroup " + cgroup + " has no controllers");
     }
     if (!usable(cgroup)) {
       return Optional.of("the cgroup " + cgroup + " belongs to another user");
     }
-    return !inLeaf && facts.systemd() && !delegated(cgroup)
+    return !inSupervisorLeaf && facts.usesSystemd() && !delegated(cgroup)
         ? Optional.of("the cgroup " + cgroup + " belongs to systemd and was not delegated")
         : Optional.empty();
   }
@@ -118,10 +118,10 @@ final class CgroupFinder {
         && !CgroupsV2.available(cgroup).isEmpty();
   }
 
-  private CgroupFactory given(Scopes.Response.Granted granted) throws IOException {
+  private CgroupFactory subdivideGrantedScope(Scopes.Response.Granted granted) throws IOException {
     Optional<CgroupMounts.Place> place = CgroupMounts.parse(facts.mounts(), granted.groups()).v2();
     return place.isPresent()
-        ? subdivide(place.get().own(), granted.process())
+        ? subdivide(place.get().processCgroup(), granted.process())
         : new NoCgroups("the scope that systemd gave is not in the tree", DELEGATION_ADVICE);
   }
 
@@ -159,7 +159,7 @@ final class CgroupFinder {
     if (Files.exists(folderListFile)) {
       folders.addAll(Files.readAllLines(folderListFile));
     }
-    CgroupFiles.removeRemains(
+    CgroupFiles.removeLeftovers(
         folders.stream().map(Path::of).filter(folder -> folder.endsWith(name)).toList());
     Files.deleteIfExists(folderListFile);
   }

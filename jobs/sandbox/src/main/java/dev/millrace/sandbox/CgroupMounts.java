@@ -21,9 +21,9 @@ record CgroupMounts(Map<Controller, Place> v1, Optional<Place> v2) {
 
   /// This process's position in one cgroup hierarchy.
   ///
-  /// @param own the path of this process's cgroup in the file system
+  /// @param processCgroup the path of this process's cgroup in the file system
   /// @param group the cgroup's name within the kernel's hierarchy
-  record Place(Path mount, Path own, Path group) {}
+  record Place(Path mount, Path processCgroup, Path group) {}
 
   private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
   private static final int MOUNT_ROOT = 3;

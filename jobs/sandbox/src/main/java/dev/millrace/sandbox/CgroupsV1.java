@@ -39,7 +39,7 @@ final class CgroupsV1 implements CgroupFactory {
 
   /// Returns the possible paths for the folder `name`, in order of preference.
   static Stream<Path> candidates(CgroupMounts.Place place, String name) {
-    return Stream.of(place.own(), place.mount().resolve(DELEGATED_FOLDER))
+    return Stream.of(place.processCgroup(), place.mount().resolve(DELEGATED_FOLDER))
         .map(parent -> parent.resolve(name));
   }
 
@@ -79,7 +79,7 @@ final class CgroupsV1 implements CgroupFactory {
   }
 
   @Override
-  public Cgroup make(String name) throws IOException {
+  public Cgroup create(String name) throws IOException {
     Set<Path> folders = new LinkedHashSet<>();
     for (Path base : folders()) {
       folders.add(base.resolve(name));
@@ -98,7 +98,7 @@ final class CgroupsV1 implements CgroupFactory {
 
   @Override
   public void close() {
-    CgroupFiles.removeRemains(List.copyOf(folders()));
+    CgroupFiles.removeLeftovers(List.copyOf(folders()));
   }
 
   private final class Group implements Cgroup {
@@ -118,12 +118,13 @@ final class CgroupsV1 implements CgroupFactory {
     public void limit(SandboxLimits limits) throws IOException {
       if (has(Controller.MEMORY)) {
         CgroupFiles.write(file(Controller.MEMORY, MEMORY_LIMIT), limits.memoryBytes());
-        CgroupFiles.writeIfThere(
+        CgroupFiles.writeIfExists(
             file(Controller.MEMORY, "memory.memsw.limit_in_bytes"), limits.memoryBytes());
-        CgroupFiles.writeIfThere(file(Controller.MEMORY, "memory.swappiness"), 0);
+        CgroupFiles.writeIfExists(file(Controller.MEMORY, "memory.swappiness"), 0);
       }
       if (has(Controller.PIDS)) {
-        CgroupFiles.write(file(Controller.PIDS, "pids.max"), limits.processes() + OWN_PROCESSES);
+        CgroupFiles.write(
+            file(Controller.PIDS, "pids.max"), limits.processes() + SANDBOX_PROCESSES);
       }
       if (has(Controller.CPU)) {
         CgroupFiles.write(file(Controller.CPU, "cpu.cfs_period_us"), PERIOD_MICROS);
@@ -158,7 +159,7 @@ final class CgroupsV1 implements CgroupFactory {
     }
 
     @Override
-    public List<Path> joins() {
+    public List<Path> procsFiles() {
       return folders.stream().map(folder -> folder.resolve(CgroupFiles.PROCESSES)).toList();
     }
 

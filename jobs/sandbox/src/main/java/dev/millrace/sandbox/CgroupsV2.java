@@ -112,7 +112,7 @@ final class CgroupsV2 implements CgroupFactory {
   }
 
   @Override
-  public Cgroup make(String name) throws IOException {
+  public Cgroup create(String name) throws IOException {
     Path folder = base.resolve(name);
     Files.createDirectory(folder);
     return new Group(folder);
@@ -120,7 +120,7 @@ final class CgroupsV2 implements CgroupFactory {
 
   @Override
   public void close() {
-    CgroupFiles.removeRemains(List.of(base));
+    CgroupFiles.removeLeftovers(List.of(base));
   }
 
   private final class Group implements Cgroup {
@@ -135,11 +135,11 @@ final class CgroupsV2 implements CgroupFactory {
     public void limit(SandboxLimits limits) throws IOException {
       if (controllers.contains(Controller.MEMORY)) {
         CgroupFiles.write(file("memory.max"), limits.memoryBytes());
-        CgroupFiles.writeIfThere(file("memory.swap.max"), 0);
-        CgroupFiles.writeIfThere(file("memory.oom.group"), 1);
+        CgroupFiles.writeIfExists(file("memory.swap.max"), 0);
+        CgroupFiles.writeIfExists(file("memory.oom.group"), 1);
       }
       if (controllers.contains(Controller.PIDS)) {
-        CgroupFiles.write(file("pids.max"), limits.processes() + OWN_PROCESSES);
+        CgroupFiles.write(file("pids.max"), limits.processes() + SANDBOX_PROCESSES);
       }
       if (controllers.contains(Controller.CPU)) {
         CgroupFiles.write(file("cpu.max"), CgroupFactory.quotaMicros(limits) + " " + PERIOD_MICROS);
@@ -151,7 +151,7 @@ final class CgroupsV2 implements CgroupFactory {
     }
 
     @Override
-    public List<Path> joins() {
+    public List<Path> procsFiles() {
       return List.of(file(CgroupFiles.PROCESSES));
     }
 

@@ -54,7 +54,7 @@ final class CleanupSteps implements Runnable {
   /// Runs `step`, and undoes everything if it fails.
   ///
   /// @throws MillraceException IO_ERROR for an `IOException`, and any other error from `step`
-  <T> T orUndo(Step<T> step) {
+  <T> T runOrCleanUp(Step<T> step) {
     try {
       return step.run();
     } catch (IOException e) {

@@ -23,7 +23,7 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
   /// are done. It returns at once if the only processes are the script and the sandbox's first
   /// process. Otherwise it sends an empty report on descriptor 3, and sleeps until the worker
   /// releases it.
-  public static final String SETTLE =
+  public static final String AWAIT_BACKGROUND_FUNCTION =
       """
       _settle() {
         set -- /proc/[0-9]*
@@ -37,7 +37,7 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
   /// The script that wraps the command. It discards the shell's own standard error, because the
   /// shell would print a message there if a signal ended the command.
   private static final String SCRIPT =
-      SETTLE
+      AWAIT_BACKGROUND_FUNCTION
           + LIST_FILES
           + """
           exec 3>&2 2> /dev/null
@@ -52,7 +52,7 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
 
   /// The shell definitions that `init.sh`, the first process of a reusable sandbox, needs for the
   /// same work.
-  static final String FOR_INIT =
+  static final String INIT_SCRIPT_DEFINITIONS =
       LIST_FILES + "mark='" + MARK + "' hold=\"" + BackgroundProcesses.HOLD + "\"\n";
 
   public CommandWrapper {
@@ -105,7 +105,7 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
     words.addAll(arguments());
     if (image.isPresent()) {
       words.addAll(image.get().supervisor());
-      return request.in(image.get().withSupervisor(words));
+      return request.withEnvironment(image.get().withSupervisor(words));
     }
     words.addAll(request.command());
     return request.withCommand(words);

@@ -61,8 +61,8 @@ public record EnvironmentFolder(Path host, List<Path> prefixes, Access access) {
   }
 
   /// Whether mounting the environment would overlap `folder`, a folder of the machine.
-  boolean hides(Path folder) {
+  boolean overlaps(Path folder) {
     return Stream.concat(prefixes.stream(), Stream.of(Path.of(INSIDE)))
-        .anyMatch(own -> own.startsWith(folder) || folder.startsWith(own));
+        .anyMatch(mountPoint -> mountPoint.startsWith(folder) || folder.startsWith(mountPoint));
   }
 }

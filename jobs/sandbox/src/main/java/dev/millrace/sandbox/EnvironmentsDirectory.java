@@ -25,13 +25,13 @@ final class EnvironmentsDirectory {
 
   private static final long REMOVE_WAIT_MILLIS = 500;
 
-  private final ExposedFiles shown;
+  private final ExposedFiles exposedFiles;
   private final Path folder;
 
   /// Removes any environments that an earlier process left behind.
-  EnvironmentsDirectory(ExposedFiles shown) {
-    this.shown = shown;
-    this.folder = Path.of(shown.folder() + SUFFIX);
+  EnvironmentsDirectory(ExposedFiles exposedFiles) {
+    this.exposedFiles = exposedFiles;
+    this.folder = Path.of(exposedFiles.folder() + SUFFIX);
     Folders.remove(folder);
   }
 
@@ -39,9 +39,9 @@ final class EnvironmentsDirectory {
   /// used.
   Path newFolder() throws IOException {
     // house: programs run these files, and their worker ends them
-    Path made = Files.createTempDirectory(shown.sibling(SUFFIX), "");
-    shown.giveToSandboxUser(made);
-    return made;
+    Path created = Files.createTempDirectory(exposedFiles.ensureSiblingFolder(SUFFIX), "");
+    exposedFiles.giveToSandboxUser(created);
+    return created;
   }
 
   /// Removes all environments.

@@ -20,9 +20,9 @@ final class ExitClassifier {
   /// @param status the exit status of the outermost process. A status above 128 means that a signal
   ///   ended this process or the one that it waited for
   /// @param ran whether the sandbox was set up and the program was executed
-  /// @param complaint the beginning of standard error, which explains why the program didn't start
+  /// @param stderrHead the beginning of standard error, which explains why the program didn't start
   record Observation(
-      int status, boolean ran, Cause cause, boolean ranOutOfMemory, String complaint) {}
+      int status, boolean ran, Cause cause, boolean ranOutOfMemory, String stderrHead) {}
 
   private static final int SIGNAL_STATUS_BASE = 128;
   private static final int LAST_SIGNAL = 64;
@@ -30,7 +30,7 @@ final class ExitClassifier {
 
   private ExitClassifier() {}
 
-  static SandboxEnd end(Observation observed, SandboxLimits limits) {
+  static SandboxEnd classify(Observation observed, SandboxLimits limits) {
     if (observed.cause() == Cause.OUT_OF_TIME) {
       return new SandboxEnd.OutOfTime(limits.timeMillis());
     }
@@ -54,11 +54,11 @@ final class ExitClassifier {
     }
     return observed.ran()
         ? new SandboxEnd.Exited(observed.status())
-        : neverRan(observed.complaint());
+        : neverRan(observed.stderrHead());
   }
 
-  private static SandboxEnd neverRan(String complaint) {
-    String line = complaint.lines().findFirst().orElse("it ended without a message");
+  private static SandboxEnd neverRan(String stderrHead) {
+    String line = stderrHead.lines().findFirst().orElse("it ended without a message");
     return new SandboxEnd.Refused(Text.printable(line));
   }
 }

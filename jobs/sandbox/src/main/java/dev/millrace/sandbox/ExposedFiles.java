@@ -48,9 +48,9 @@ final class ExposedFiles {
   @GuardedBy("this")
   private long uses;
 
-  /// A copy of `host`. `users` is the number of attempts using it, and `use` is the sequence number
-  /// of its latest use.
-  private record Copy(Path host, int users, long use) {}
+  /// A copy of `host`. `users` is the number of attempts using it, and `lastUse` is the sequence
+  /// number of its latest use.
+  private record Copy(Path host, int users, long lastUse) {}
 
   private ExposedFiles(Path folder, boolean runsAsRoot) {
     this.folder = folder;
@@ -96,18 +96,18 @@ final class ExposedFiles {
   }
 
   /// Returns a sibling of this folder with the same permissions, creating it if necessary.
-  Path sibling(String suffix) throws IOException {
+  Path ensureSiblingFolder(String suffix) throws IOException {
     Path sibling = Files.createDirectories(Path.of(folder + suffix), mode("rwx------"));
     open(sibling, "rwx--x---");
     return sibling;
   }
 
   /// Makes a file or folder private to the user that sandboxed programs run as.
-  void giveToSandboxUser(Path made) throws IOException {
+  void giveToSandboxUser(Path path) throws IOException {
     if (runsAsRoot) {
-      Files.setAttribute(made, "unix:uid", RunAs.UNPRIVILEGED_HOST_ID, LinkOption.NOFOLLOW_LINKS);
+      Files.setAttribute(path, "unix:uid", RunAs.UNPRIVILEGED_HOST_ID, LinkOption.NOFOLLOW_LINKS);
     }
-    open(made, "rwx------");
+    open(path, "rwx------");
   }
 
   Path passwd() {
@@ -126,7 +126,7 @@ final class ExposedFiles {
   /// path is valid until it is passed to [#release].
   ///
   /// @throws MillraceException NO_SUCH_FILE, ACCESS_DENIED, INVALID_ARGUMENT, IO_ERROR
-  synchronized Path show(Path host, boolean isFolder) {
+  synchronized Path expose(Path host, boolean isFolder) {
     Map<String, Object> attributes = requireFileIdentity(host, isFolder);
     int mode = attributes.get("mode") instanceof Integer bits ? bits : 0;
     try {
@@ -134,13 +134,13 @@ final class ExposedFiles {
         return host;
       }
       Path copy = folder.resolve(nameOf(attributes));
-      Copy known = copied.get(copy);
-      if (known == null && isFolder) {
+      Copy existing = copied.get(copy);
+      if (existing == null && isFolder) {
         copyFolder(host, copy);
-      } else if (known == null) {
+      } else if (existing == null) {
         copy(host, copy, (mode & 0100) != 0);
       }
-      copied.put(copy, new Copy(host, known == null ? 1 : known.users() + 1, ++uses));
+      copied.put(copy, new Copy(host, existing == null ? 1 : existing.users() + 1, ++uses));
       return copy;
     } catch (NoSuchFileException e) {
       throw gone(host, e);
@@ -217,14 +217,14 @@ final class ExposedFiles {
 
   /// Copies a regular file so that the programs can read it.
   synchronized void copy(Path host, Path copy, boolean executable) throws IOException {
-    Path fresh = folder.resolve("fresh");
-    Files.deleteIfExists(fresh);
-    Files.copy(host, fresh, LinkOption.NOFOLLOW_LINKS);
-    if (!Files.isRegularFile(fresh, LinkOption.NOFOLLOW_LINKS)) {
+    Path temporary = folder.resolve("fresh");
+    Files.deleteIfExists(temporary);
+    Files.copy(host, temporary, LinkOption.NOFOLLOW_LINKS);
+    if (!Files.isRegularFile(temporary, LinkOption.NOFOLLOW_LINKS)) {
       throw new NoSuchFileException(host.toString()); // it has just been replaced by something else
     }
-    open(fresh, executable ? "r-xr-x---" : "r--r-----");
-    Files.move(fresh, copy, StandardCopyOption.ATOMIC_MOVE);
+    open(temporary, executable ? "r-xr-x---" : "r--r-----");
+    Files.move(temporary, copy, StandardCopyOption.ATOMIC_MOVE);
   }
 
   private void copyFolder(Path host, Path copy) throws IOException {
@@ -241,19 +241,19 @@ final class ExposedFiles {
     }
   }
 
-  /// Ends a use of a path that [#show] returned.
-  synchronized void release(Path shown) {
-    Copy copy = copied.get(shown);
+  /// Ends a use of a path that [#expose] returned.
+  synchronized void release(Path exposedPath) {
+    Copy copy = copied.get(exposedPath);
     if (copy == null) {
       return; // not a copy
     }
-    copied.put(shown, new Copy(copy.host(), copy.users() - 1, copy.use()));
+    copied.put(exposedPath, new Copy(copy.host(), copy.users() - 1, copy.lastUse()));
     long idle = copied.values().stream().filter(other -> other.users() == 0).count();
     if (idle > MAX_IDLE) {
       Path oldest =
           copied.entrySet().stream()
               .filter(entry -> entry.getValue().users() == 0)
-              .min(Comparator.comparingLong(entry -> entry.getValue().use()))
+              .min(Comparator.comparingLong(entry -> entry.getValue().lastUse()))
               .orElseThrow()
               .getKey();
       remove(oldest);

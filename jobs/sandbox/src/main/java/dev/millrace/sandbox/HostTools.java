@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 public final class HostTools {
   /// In an image, this variable holds the text that a script puts in front of a tool's name, as in
   /// `${MILLRACE_TOOLS-}find`. It is not set elsewhere.
-  static final String VARIABLE = "MILLRACE_TOOLS";
+  static final String PREFIX_VARIABLE = "MILLRACE_TOOLS";
 
   static final String MOUNT_POINT = "/dev/.host";
 
@@ -49,23 +49,23 @@ public final class HostTools {
     return words;
   }
 
-  /// The value of [#VARIABLE].
+  /// The value of [#PREFIX_VARIABLE].
   static String prefix() {
     return String.join(" ", command(""));
   }
 
-  static Path folder(ExposedFiles shown) {
-    return shown.folder().resolve("tools");
+  static Path folder(ExposedFiles exposedFiles) {
+    return exposedFiles.folder().resolve("tools");
   }
 
-  static Path loader(ExposedFiles shown) {
-    return folder(shown).resolve(LOADER);
+  static Path loader(ExposedFiles exposedFiles) {
+    return folder(exposedFiles).resolve(LOADER);
   }
 
   /// Copies the tools and their libraries into [#folder].
   ///
   /// @throws MillraceException SANDBOX_INCOMPLETE
-  static void copy(ExposedFiles shown, MachineFacts facts, ProcessStarter starter) {
+  static void copy(ExposedFiles exposedFiles, MachineFacts facts, ProcessStarter starter) {
     try {
       Map<String, Path> files = new HashMap<>();
       Path ldd = tool(facts, "ldd");
@@ -74,13 +74,13 @@ public final class HostTools {
         files.put(name, tool);
         files.putAll(libraries(ldd, tool, starter));
       }
-      Path folder = folder(shown);
+      Path folder = folder(exposedFiles);
       Folders.remove(folder);
       Files.createDirectory(folder);
       for (Map.Entry<String, Path> file : files.entrySet()) {
-        shown.copy(file.getValue().toRealPath(), folder.resolve(file.getKey()), true);
+        exposedFiles.copy(file.getValue().toRealPath(), folder.resolve(file.getKey()), true);
       }
-      shown.open(folder, "rwxr-x---");
+      exposedFiles.open(folder, "rwxr-x---");
     } catch (IOException e) {
       throw new MillraceException(
           ErrorCode.SANDBOX_INCOMPLETE,
@@ -97,7 +97,7 @@ public final class HostTools {
   private static Map<String, Path> libraries(Path ldd, Path tool, ProcessStarter starter)
       throws IOException {
     Process process =
-        starter.start(List.of(ldd.toString(), tool.toString()), Map.of(), ImageFiles.TOP);
+        starter.start(List.of(ldd.toString(), tool.toString()), Map.of(), ImageFiles.ROOT_PATH);
     Map<String, Path> libraries = new HashMap<>();
     for (String line : new String(process.getInputStream().readAllBytes(), UTF_8).split("\n", -1)) {
       Matcher library = LIBRARY.matcher(line);

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// @param installed the files outside `/usr` that installed programs need
 /// @param shared additional folders that an administrator has configured
 record HostView(List<String> options, InstalledFiles installed, List<Path> shared) {
-  private static final List<String> BESIDE_USR =
+  private static final List<String> TOP_LEVEL_SYSTEM_FOLDERS =
       List.of("bin", "sbin", "lib", "lib32", "lib64", "libx32");
   private static final List<String> ETC = List.of("ld.so.cache", "alternatives");
 
@@ -24,16 +24,16 @@ record HostView(List<String> options, InstalledFiles installed, List<Path> share
     shared = List.copyOf(shared);
   }
 
-  HostView with(List<Path> folders) {
+  HostView withSharedFolders(List<Path> folders) {
     return new HostView(options, installed, folders);
   }
 
   /// Returns these files as a list of readable paths for Landlock. Symbolic links among the
   /// configuration files are left out, because a rule for a link would expose its target.
-  List<Path> readable() {
+  List<Path> readablePaths() {
     List<Path> paths = new ArrayList<>(shared);
     paths.add(Path.of("/usr"));
-    BESIDE_USR.forEach(name -> paths.add(Path.of("/", name)));
+    TOP_LEVEL_SYSTEM_FOLDERS.forEach(name -> paths.add(Path.of("/", name)));
     ETC.forEach(name -> paths.add(Path.of("/etc", name)));
     Stream.concat(installed.exposedPaths().stream(), installed.startUpFiles().stream())
         .map(file -> Path.of(file.inside()))
@@ -46,7 +46,7 @@ record HostView(List<String> options, InstalledFiles installed, List<Path> share
   static boolean isVisible(Path path, List<Path> shared) {
     return Stream.of(
             Stream.of(Path.of("/usr")),
-            BESIDE_USR.stream().map(Path.of("/")::resolve),
+            TOP_LEVEL_SYSTEM_FOLDERS.stream().map(Path.of("/")::resolve),
             shared.stream())
         .flatMap(folders -> folders)
         .anyMatch(path::startsWith);
@@ -56,7 +56,7 @@ record HostView(List<String> options, InstalledFiles installed, List<Path> share
   static HostView of(Path root, Clock clock) throws IOException {
     List<String> options = new ArrayList<>();
     addReadOnlyBind(options, root, "usr");
-    for (String name : BESIDE_USR) {
+    for (String name : TOP_LEVEL_SYSTEM_FOLDERS) {
       Path folder = root.resolve(name);
       if (Files.isSymbolicLink(folder)) {
         options.addAll(List.of("--symlink", Files.readSymbolicLink(folder).toString(), "/" + name));

@@ -28,7 +28,7 @@ public record ImageFiles(Path root) {
   /// The sandbox hides this file.
   static final Path PRELOAD = Path.of("/etc/ld.so.preload");
 
-  static final Path TOP = Path.of("/");
+  static final Path ROOT_PATH = Path.of("/");
 
   /// The kernel's limit on the symbolic links followed in one path.
   private static final int MAX_LINKS = 40;
@@ -55,14 +55,15 @@ public record ImageFiles(Path root) {
   public void prepare() throws IOException {
     String users = withEntry(text(Path.of("/etc/passwd")), ExposedFiles.PASSWD);
     String groups = withEntry(text(Path.of("/etc/group")), ExposedFiles.GROUP);
-    Path etc = writableFolder(TOP.resolve("etc"));
+    Path etc = writableFolder(ROOT_PATH.resolve("etc"));
     write(etc.resolve("passwd"), users);
     write(etc.resolve("group"), groups);
     write(etc.resolve("hosts"), ExposedFiles.HOSTS);
     // Create the mount point for `PythonSite` now. Otherwise, every sandbox would have to rebuild
     // the read-only /etc entry by entry in order to add it.
-    Files.createDirectory(deleteAndReturn(etc.resolve(Path.of(PythonSite.INSIDE).getFileName())));
-    Path temporary = deleteAndReturn(writableFolder(TOP.resolve("var")).resolve("tmp"));
+    Files.createDirectory(
+        deleteAndReturn(etc.resolve(Path.of(PythonSite.SANDBOX_PATH).getFileName())));
+    Path temporary = deleteAndReturn(writableFolder(ROOT_PATH.resolve("var")).resolve("tmp"));
     Files.createSymbolicLink(temporary, Path.of(ImageRoot.SCRATCH));
   }
 
@@ -72,7 +73,7 @@ public record ImageFiles(Path root) {
   public Optional<Path> resolve(Path pathInImage) {
     Deque<Path> names = new ArrayDeque<>();
     pathInImage.forEach(names::add);
-    Path at = TOP;
+    Path at = ROOT_PATH;
     int links = 0;
     while (!names.isEmpty()) {
       try {
@@ -93,7 +94,7 @@ public record ImageFiles(Path root) {
         List<Path> inserted = new ArrayList<>();
         target.forEach(inserted::add);
         inserted.reversed().forEach(names::push);
-        at = target.isAbsolute() ? TOP : at;
+        at = target.isAbsolute() ? ROOT_PATH : at;
       } catch (IOException | InvalidPathException _) {
         return Optional.empty();
       }
@@ -102,13 +103,13 @@ public record ImageFiles(Path root) {
   }
 
   /// Like [#resolve], but only for a folder.
-  public Optional<Path> folder(Path pathInImage) {
+  public Optional<Path> resolveFolder(Path pathInImage) {
     return resolve(pathInImage).filter(real -> Files.isDirectory(onHost(real), NOFOLLOW_LINKS));
   }
 
   /// @param pathInImage a normalized path in the image. Only its last name may be a link
   Path onHost(Path pathInImage) {
-    return root.resolve(TOP.relativize(pathInImage));
+    return root.resolve(ROOT_PATH.relativize(pathInImage));
   }
 
   private Optional<Path> file(Path pathInImage) {
@@ -137,7 +138,7 @@ public record ImageFiles(Path root) {
 
   /// @param pathInImage a path directly below the root
   private Path writableFolder(Path pathInImage) throws IOException {
-    Optional<Path> found = folder(pathInImage).map(this::onHost);
+    Optional<Path> found = resolveFolder(pathInImage).map(this::onHost);
     Path folder =
         found.isPresent()
             ? found.get()

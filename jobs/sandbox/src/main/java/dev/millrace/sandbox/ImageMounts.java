@@ -56,8 +56,8 @@ final class ImageMounts {
     if (!request.files().isEmpty()) {
       folders.add(ReadOnlyFile.FOLDER);
     }
-    if (image.hasUsualFolders()) {
-      folders.addAll(List.of("/out", PythonSite.INSIDE));
+    if (image.usesDefaultLayout()) {
+      folders.addAll(List.of("/out", PythonSite.SANDBOX_PATH));
     }
     folders.forEach(folder -> mountPoints.put(Path.of(folder), Need.FOLDER));
     mountPoints.put(ImageFiles.PRELOAD, Need.NOTHING);
@@ -81,16 +81,16 @@ final class ImageMounts {
     }
     return folder.startsWith(ImageRoot.SCRATCH)
         || (mountPoints.keySet().stream().noneMatch(folder::startsWith)
-            && files.folder(folder).isEmpty());
+            && files.resolveFolder(folder).isEmpty());
   }
 
   /// The options that mount the image's files. They come before all other mounts.
   ///
   /// @throws MillraceException INVALID_ARGUMENT, IO_ERROR
-  List<String> root() {
+  List<String> rootOptions() {
     List<String> options = new ArrayList<>();
     try {
-      rebuild(ImageFiles.TOP, options);
+      rebuild(ImageFiles.ROOT_PATH, options);
     } catch (IOException | UncheckedIOException e) {
       throw new MillraceException(
           ErrorCode.IO_ERROR, "image in " + image.host() + ": " + e + ": check the disk", e);
@@ -99,7 +99,7 @@ final class ImageMounts {
   }
 
   /// The options for the binds and the working folder. They come after `/tmp`.
-  List<String> binds() {
+  List<String> bindOptions() {
     List<String> options = new ArrayList<>();
     for (Bind bind : image.binds()) {
       options.addAll(
@@ -113,10 +113,10 @@ final class ImageMounts {
 
   private void rebuild(Path folder, List<String> options) throws IOException {
     Set<Path> leadingToMountPoints = new TreeSet<>();
-    below(folder)
+    mountPointsBelow(folder)
         .forEach(point ->
             leadingToMountPoints.add(folder.resolve(point.getName(folder.getNameCount()))));
-    Optional<Path> real = files.folder(folder);
+    Optional<Path> real = files.resolveFolder(folder);
     if (real.isPresent()) {
       for (Path name : names(real.get())) {
         if (!leadingToMountPoints.contains(folder.resolve(name))) {
@@ -128,7 +128,7 @@ final class ImageMounts {
       if (mountPoints.containsKey(next)) {
         continue;
       }
-      if (has(next, Need.FOLDER) && below(next).allMatch(this::isReady)) {
+      if (has(next, Need.FOLDER) && mountPointsBelow(next).allMatch(this::isReady)) {
         options.addAll(mountOptions(next, next));
       } else {
         options.addAll(List.of("--dir", next.toString()));
@@ -137,7 +137,7 @@ final class ImageMounts {
     }
   }
 
-  private Stream<Path> below(Path folder) {
+  private Stream<Path> mountPointsBelow(Path folder) {
     return mountPoints.keySet().stream().filter(point -> point.startsWith(folder));
   }
 
@@ -148,7 +148,7 @@ final class ImageMounts {
   /// Whether the image has what is needed at a path, without a link on the way.
   private boolean has(Path path, Need need) {
     Path parent = path.resolve("..").normalize();
-    if (!files.folder(parent).equals(Optional.of(parent))) {
+    if (!files.resolveFolder(parent).equals(Optional.of(parent))) {
       return false;
     }
     return switch (need) {

@@ -63,7 +63,7 @@ public record ImageRoot(
 
   /// Whether the program works in its scratch folder and has `/out`, like a program without an
   /// image.
-  boolean hasUsualFolders() {
+  boolean usesDefaultLayout() {
     return binds.isEmpty() && workingFolder.equals(SCRATCH);
   }
 

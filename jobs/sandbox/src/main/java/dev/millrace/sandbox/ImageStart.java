@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 final class ImageStart {
   /// Removes the variables of the [HostTools], and those that their shells have added. It also
   /// replaces the node's umask with Docker's.
-  static final String UNSET =
-      "umask 022; unset HOME SHELL PWD OLDPWD SHLVL _ " + HostTools.VARIABLE;
+  static final String RESET_ENVIRONMENT_SCRIPT =
+      "umask 022; unset HOME SHELL PWD OLDPWD SHLVL _ " + HostTools.PREFIX_VARIABLE;
 
   private static final String NEUTRAL_NAME_PREFIX = "_v";
 
@@ -38,7 +38,7 @@ final class ImageStart {
             variables.put(NEUTRAL_NAME_PREFIX + variables.size(), name + "=" + value));
     variables.put("HOME", ImageRoot.SCRATCH);
     variables.put("SHELL", "/bin/sh");
-    variables.put(HostTools.VARIABLE, HostTools.prefix());
+    variables.put(HostTools.PREFIX_VARIABLE, HostTools.prefix());
     return variables;
   }
 
@@ -61,12 +61,12 @@ final class ImageStart {
   private static String execScript(SandboxRequest request) {
     int count = request.environment().size();
     if (count == 0) {
-      return UNSET + "; exec \"$@\"";
+      return RESET_ENVIRONMENT_SCRIPT + "; exec \"$@\"";
     }
     return "set -- %s \"$@\"; %s %s; export %s; shift %s; exec \"$@\""
         .formatted(
             numbered("\"$" + NEUTRAL_NAME_PREFIX + "%d\"", 0, count),
-            UNSET,
+            RESET_ENVIRONMENT_SCRIPT,
             numbered(NEUTRAL_NAME_PREFIX + "%d", 0, count),
             numbered("\"${%d}\"", 1, count),
             count);

@@ -27,7 +27,7 @@ final class InstalledFiles {
               + "|texmf|groff|gnuplot|matplotlibrc|octave.*|openmpi|magic|mime\\.types|os-release"
               + "|protocols|services");
 
-  private static final List<String> ELSEWHERE =
+  private static final List<String> OTHER_ALLOWED_PATHS =
       List.of("etc/perl/XML", "var/cache/fontconfig", "var/lib/ghostscript", "var/lib/texmf");
 
   /// The names of files in which, according to these programs' manuals, users put tokens and
@@ -97,7 +97,7 @@ final class InstalledFiles {
                 .filter(CONFIGURATION.asMatchPredicate())
                 .sorted()
                 .map(name -> "etc/" + name),
-            ELSEWHERE.stream())
+            OTHER_ALLOWED_PATHS.stream())
         .forEach(name -> add(root.resolve(name), all));
     return List.copyOf(all);
   }
@@ -137,12 +137,12 @@ final class InstalledFiles {
   }
 
   private boolean addAll(Path folder, List<ExposedPath> parts) throws IOException {
-    boolean whole = true;
+    boolean allExposed = true;
     try (Stream<Path> entries = Files.list(folder)) {
       for (Path entry : entries.sorted().toList()) {
-        whole &= add(entry, parts);
+        allExposed &= add(entry, parts);
       }
     }
-    return whole;
+    return allExposed;
   }
 }

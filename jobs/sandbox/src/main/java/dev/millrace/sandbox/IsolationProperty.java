@@ -33,7 +33,7 @@ enum IsolationProperty {
 
   /// The property's name in the output of the self-test script `look.sh`, or an empty string if it
   /// is tested elsewhere.
-  String key() {
+  String selfTestKey() {
     return key;
   }
 }

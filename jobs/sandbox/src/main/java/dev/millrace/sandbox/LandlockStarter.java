@@ -40,18 +40,18 @@ final class LandlockStarter implements ProgramStarter {
           "/etc/nsswitch.conf");
 
   private final SandboxResources resources;
-  private final ExposedFiles shown;
+  private final ExposedFiles exposedFiles;
   private final HostView view;
   private final Path shell;
   private final int landlockAbi;
 
   LandlockStarter(SandboxResources resources, HostView view, Path shell) {
     this.resources = resources;
-    this.shown = resources.shown().orElseThrow();
+    this.exposedFiles = resources.exposedFiles().orElseThrow();
     this.view = view;
     this.shell = shell;
     CleanupSteps cleanup = new CleanupSteps();
-    int offered = cleanup.orUndo(() -> resources.launchers().take(cleanup).landlockAbi());
+    int offered = cleanup.runOrCleanUp(() -> resources.launchers().take(cleanup).landlockAbi());
     cleanup.run();
     this.landlockAbi = Math.min(offered, resources.facts().maxLandlockAbi());
   }
@@ -77,10 +77,10 @@ final class LandlockStarter implements ProgramStarter {
 
   private SupervisedProcess start(
       SandboxRequest request, String name, Cgroup cgroup, CleanupSteps cleanup) throws IOException {
-    RunFolder folder = new RunFolder(shown, request, level(), name, cleanup);
+    RunFolder folder = new RunFolder(exposedFiles, request, level(), name, cleanup);
     RealPaths paths = new RealPaths(request, folder.path(), folder.scratch(), cleanup);
     Map<String, String> environment = paths.environment();
-    PythonSite.relocate(environment, shown);
+    PythonSite.relocate(environment, exposedFiles);
     environment.putIfAbsent("TZ", "UTC"); // as in a namespace, which hides /etc/localtime
     if (level() == SandboxLevel.RESTRICTED) {
       avoidDeniedPaths(request, paths, environment);
@@ -92,11 +92,11 @@ final class LandlockStarter implements ProgramStarter {
                 .getBytes(UTF_8));
     Launcher launcher = resources.launchers().take(cleanup);
     Cgroup group =
-        PolledGroup.onDisk(cgroup, launcher.handle(), request.limits(), folder.scratch());
+        PolledGroup.forLauncher(cgroup, launcher.handle(), request.limits(), folder.scratch());
     Process process = launch(launcher, request, folder, startScript, cleanup);
     PolledGroup.preferAsOomVictim(process.pid());
     cgroup.limit(request.limits());
-    join(cgroup, process);
+    joinCgroup(cgroup, process);
     process.getOutputStream().write(StartScript.GO.getBytes(UTF_8));
     return resources.watch(
         new SupervisedProcess.Parts(
@@ -117,9 +117,9 @@ final class LandlockStarter implements ProgramStarter {
     }
   }
 
-  private static void join(Cgroup cgroup, Process process) {
+  private static void joinCgroup(Cgroup cgroup, Process process) {
     try {
-      for (Path members : cgroup.joins()) {
+      for (Path members : cgroup.procsFiles()) {
         CgroupFiles.write(members, process.pid());
       }
     } catch (IOException _) {
@@ -137,8 +137,8 @@ final class LandlockStarter implements ProgramStarter {
       throws IOException {
     boolean relaxed = request.trust() == SandboxRequest.Trust.RELAXED;
     List<String> readable = new ArrayList<>(PUBLIC_MACHINE_FILES);
-    readable.add(PythonSite.folder(shown).toString());
-    Stream.concat(view.readable().stream(), folder.readable().stream())
+    readable.add(PythonSite.folder(exposedFiles).toString());
+    Stream.concat(view.readablePaths().stream(), folder.readable().stream())
         .forEach(path -> readable.add(path.toString()));
     List<String> writable = new ArrayList<>(DEVICES);
     writable.add(folder.scratch().toString());
@@ -155,16 +155,16 @@ final class LandlockStarter implements ProgramStarter {
     Path filter =
         folder.write(
             "filter",
-            SeccompAllowList.bytes(
+            SeccompAllowList.compile(
                 resources.architecture().orElseThrow(), landlockAbi, relaxed, unpacks));
     CleanupSteps spareEnds = new CleanupSteps();
     try {
       List<ReusablePipe> pipes = List.of(pipe(spareEnds), pipe(spareEnds), pipe(spareEnds));
       Launch launch =
           new Launch(
-              StartScript.waiting(shell, List.of(), startScript),
+              StartScript.waitingCommand(shell, List.of(), startScript),
               pipes.stream().map(pipe -> pipe.path().toString()).toList(),
-              resources.facts().root() ? RunAs.UNPRIVILEGED_HOST_ID : Launch.SAME_USER,
+              resources.facts().runsAsRoot() ? RunAs.UNPRIVILEGED_HOST_ID : Launch.SAME_USER,
               landlockAbi,
               filter.toString(),
               readable,
@@ -181,7 +181,7 @@ final class LandlockStarter implements ProgramStarter {
 
   private ReusablePipe pipe(CleanupSteps cleanup) throws IOException {
     ReusablePipe pipe = new ReusablePipe(PIPE_BYTES, cleanup);
-    if (resources.facts().root()) { // Only the owner of a pipe can open it as /dev/stdin.
+    if (resources.facts().runsAsRoot()) { // Only the owner of a pipe can open it as /dev/stdin.
       Files.setAttribute(pipe.path(), "unix:uid", RunAs.UNPRIVILEGED_HOST_ID);
     }
     return pipe;

@@ -96,7 +96,7 @@ final class Libc {
   }
 
   /// Opens the user namespace that owns a namespace, and returns its descriptor, or -1.
-  static int openOwner(int namespace) {
+  static int openOwningUserNamespace(int namespace) {
     try {
       return (int) IOCTL.invokeExact(namespace, NS_GET_USERNS);
     } catch (Throwable e) {

@@ -11,13 +11,13 @@ interface MachineFacts {
   String architecture();
 
   /// Whether this process runs as root.
-  boolean root();
+  boolean runsAsRoot();
 
   /// The user id of this process.
-  int user();
+  int userId();
 
   /// The id of this process.
-  long process();
+  long processId();
 
   /// The path of one of the system's programs, if it is installed.
   Optional<Path> tool(String name);
@@ -29,14 +29,14 @@ interface MachineFacts {
   String mounts();
 
   /// The text of `/proc/self/cgroup`.
-  String groups();
+  String cgroupMembership();
 
   /// The text of `/proc/PROCESS/cgroup`; empty when the process is gone.
-  String groups(long process);
+  String cgroupMembership(long process);
 
   /// Reads a kernel setting by its path under `/proc/sys`. Returns empty if this kernel doesn't
   /// have the setting.
-  Optional<String> setting(String name);
+  Optional<String> kernelSetting(String name);
 
   /// The newest version of Landlock to use. Tests lower it to imitate older kernels.
   default int maxLandlockAbi() {
@@ -44,7 +44,7 @@ interface MachineFacts {
   }
 
   /// Whether systemd manages this machine and its cgroup hierarchy.
-  boolean systemd();
+  boolean usesSystemd();
 
   /// Folders that root can create and that unprivileged users can read, in order of preference.
   List<Path> publicFolders();

@@ -37,14 +37,16 @@ public record MachineSize(long memoryBytes, int processors) {
   /// The memory limit of the container or service in which this process runs.
   static long memoryLimit(CgroupMounts groups) {
     return Optional.ofNullable(groups.v1().get(Controller.MEMORY))
-        .map(place -> lowest(place, "memory.limit_in_bytes"))
-        .or(() -> groups.v2().map(place -> lowest(place, "memory.max")))
+        .map(place -> lowestLimitOfAncestors(place, "memory.limit_in_bytes"))
+        .or(() -> groups.v2().map(place -> lowestLimitOfAncestors(place, "memory.max")))
         .orElse(Long.MAX_VALUE);
   }
 
-  private static long lowest(CgroupMounts.Place place, String file) {
+  private static long lowestLimitOfAncestors(CgroupMounts.Place place, String file) {
     long lowest = Long.MAX_VALUE;
-    for (Path at = place.own(); at != null && at.startsWith(place.mount()); at = at.getParent()) {
+    for (Path at = place.processCgroup();
+        at != null && at.startsWith(place.mount());
+        at = at.getParent()) {
       String limit = CgroupFiles.read(at.resolve(file));
       if (limit.matches("\\d{1,18}")) {
         lowest = Math.min(lowest, Long.parseLong(limit));

@@ -14,7 +14,7 @@ record NoCgroups(String detail, String remedy) implements CgroupFactory {
   }
 
   @Override
-  public Cgroup make(String name) {
+  public Cgroup create(String name) {
     return new Unlimited();
   }
 
@@ -26,7 +26,7 @@ record NoCgroups(String detail, String remedy) implements CgroupFactory {
     public void limit(SandboxLimits limits) {}
 
     @Override
-    public List<Path> joins() {
+    public List<Path> procsFiles() {
       return List.of();
     }
 

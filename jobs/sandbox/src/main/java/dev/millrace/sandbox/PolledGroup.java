@@ -46,7 +46,7 @@ final class PolledGroup implements Cgroup {
 
   /// The processes seen so far, which can't be found through the root after it has exited.
   @GuardedBy("this")
-  private final Map<Long, ProcessHandle> known = new HashMap<>();
+  private final Map<Long, ProcessHandle> seenProcesses = new HashMap<>();
 
   @GuardedBy("this")
   private long cpuNanos;
@@ -75,7 +75,7 @@ final class PolledGroup implements Cgroup {
 
   /// Creates a group for a bubblewrap sandbox, whose `/dev/shm`, and perhaps `/tmp`, are in-memory
   /// file systems.
-  static PolledGroup inNamespace(
+  static PolledGroup forBubblewrap(
       Cgroup cgroup, ProcessHandle bubblewrap, SandboxLimits limits, boolean scratchInMemory) {
     return new PolledGroup(
         cgroup,
@@ -87,7 +87,7 @@ final class PolledGroup implements Cgroup {
 
   /// Creates a group for the next program that a [Launcher] starts, whose scratch folder is on
   /// disk.
-  static PolledGroup onDisk(
+  static PolledGroup forLauncher(
       Cgroup cgroup, ProcessHandle launcher, SandboxLimits limits, Path scratch) {
     return new PolledGroup(cgroup, launcher, limits, List.of(), Optional.of(scratch));
   }
@@ -108,14 +108,14 @@ final class PolledGroup implements Cgroup {
 
   @Override
   public synchronized List<ProcessStat> members() {
-    known.values().removeIf(process -> !process.isAlive());
+    seenProcesses.values().removeIf(process -> !process.isAlive());
     if (!root.isAlive()) {
-      return ProcessStat.of(List.copyOf(known.keySet()));
+      return ProcessStat.of(List.copyOf(seenProcesses.keySet()));
     }
     long reaped = reapedCpuNanos(root) - earlierCpuNanos;
     List<ProcessStat> members = ProcessStat.of(ProcessTree.descendants(root.pid()));
-    members.forEach(
-        member -> known.computeIfAbsent(member.id(), id -> ProcessHandle.of(id).orElse(null)));
+    members.forEach(member ->
+        seenProcesses.computeIfAbsent(member.id(), id -> ProcessHandle.of(id).orElse(null)));
     long usedNanos = reaped + members.stream().mapToLong(ProcessStat::cpuNanos).sum();
     if (usedNanos > cpuNanos || members.stream().anyMatch(member -> member.state() == 'R')) {
       lastBusyPoll = polls.get();
@@ -133,7 +133,7 @@ final class PolledGroup implements Cgroup {
   public Cause poll() {
     List<ProcessStat> members = members();
     if (members.stream().mapToInt(ProcessStat::threads).sum()
-        > limits.processes() + CgroupFactory.OWN_PROCESSES) {
+        > limits.processes() + CgroupFactory.SANDBOX_PROCESSES) {
       return Cause.OUT_OF_PROCESSES;
     }
     long fileBytes = 0;
@@ -185,15 +185,15 @@ final class PolledGroup implements Cgroup {
     long sharedKib = 0;
     long largestKib = 0;
     for (ProcessStat member : members) {
-      Map<String, Long> shares = proportional ? member.numbers("smaps_rollup") : Map.of();
-      Map<String, Long> status = member.numbers("status");
+      Map<String, Long> shares = proportional ? member.readNumericFields("smaps_rollup") : Map.of();
+      Map<String, Long> status = member.readNumericFields("status");
       long residentKib =
           Math.min(status.getOrDefault("RssAnon", 0L), shares.getOrDefault("Pss", Long.MAX_VALUE));
-      long ownKib =
+      long processKib =
           shares.getOrDefault("Pss_Anon", residentKib)
               + shares.getOrDefault("SwapPss", status.getOrDefault("VmSwap", 0L));
-      privateKib += ownKib;
-      largestKib = Math.max(largestKib, ownKib);
+      privateKib += processKib;
+      largestKib = Math.max(largestKib, processKib);
       sharedKib += shares.getOrDefault("Pss_Shmem", status.getOrDefault("RssShmem", 0L));
     }
     return new Memory(
@@ -238,7 +238,7 @@ final class PolledGroup implements Cgroup {
               .isEmpty());
     }
     var _ = members();
-    known.values().forEach(ProcessHandle::destroyForcibly);
+    seenProcesses.values().forEach(ProcessHandle::destroyForcibly);
     if (onDisk.isPresent() && root.isAlive()) {
       // With hidepid, /proc hides a program that isn't dumpable. Its launcher still lists it.
       ProcessTree.children(root.pid()).forEach(child -> Libc.signal(child, Libc.SIGKILL));
@@ -268,13 +268,13 @@ final class PolledGroup implements Cgroup {
   }
 
   @Override
-  public void limit(SandboxLimits others) throws IOException {
-    cgroup.limit(others);
+  public void limit(SandboxLimits newLimits) throws IOException {
+    cgroup.limit(newLimits);
   }
 
   @Override
-  public List<Path> joins() {
-    return cgroup.joins();
+  public List<Path> procsFiles() {
+    return cgroup.procsFiles();
   }
 
   @Override

@@ -21,7 +21,7 @@ public final class ProcessCgroup implements AutoCloseable {
   private final Scopes scopes = new SystemdScopes(facts, starter, NAME);
 
   /// Maps each cgroup that the process has joined to the one to which it returns on close.
-  private final Map<Path, Path> joined = new LinkedHashMap<>();
+  private final Map<Path, Path> returnCgroupByJoined = new LinkedHashMap<>();
 
   private Optional<Cgroup> cgroup = Optional.empty();
   private boolean limitsCores;
@@ -31,13 +31,14 @@ public final class ProcessCgroup implements AutoCloseable {
   /// Moves this process into a new cgroup with these limits. If the machine doesn't allow that, the
   /// process stays unlimited.
   public static ProcessCgroup enter(double cores, long memoryBytes) {
-    var own = new ProcessCgroup();
+    var processCgroup = new ProcessCgroup();
     try {
-      own.join(new SandboxLimits(memoryBytes, MAX_THREADS, cores, memoryBytes, Long.MAX_VALUE));
+      processCgroup.join(
+          new SandboxLimits(memoryBytes, MAX_THREADS, cores, memoryBytes, Long.MAX_VALUE));
     } catch (IOException | MillraceException _) {
-      own.close();
+      processCgroup.close();
     }
-    return own;
+    return processCgroup;
   }
 
   private void join(SandboxLimits limits) throws IOException {
@@ -50,16 +51,16 @@ public final class ProcessCgroup implements AutoCloseable {
     } finally {
       Files.deleteIfExists(folderListFile);
     }
-    Cgroup made = cgroupFactory.make(Long.toString(facts.process()));
-    cgroup = Optional.of(made);
-    made.limit(limits);
-    for (Path file : made.joins()) {
+    Cgroup created = cgroupFactory.create(Long.toString(facts.processId()));
+    cgroup = Optional.of(created);
+    created.limit(limits);
+    for (Path file : created.procsFiles()) {
       Path folder = Objects.requireNonNull(file.getParent());
       Path base = Objects.requireNonNull(folder.getParent());
       removeLeftovers(base);
       Path leaf = base.resolveSibling(CgroupsV2.SUPERVISOR);
-      joined.put(folder, Files.isDirectory(leaf) ? leaf : base.resolve(".."));
-      CgroupFiles.write(file, facts.process());
+      returnCgroupByJoined.put(folder, Files.isDirectory(leaf) ? leaf : base.resolve(".."));
+      CgroupFiles.write(file, facts.processId());
     }
     limitsCores = cgroupFactory.controllers().contains(Controller.CPU);
   }
@@ -84,16 +85,16 @@ public final class ProcessCgroup implements AutoCloseable {
   @Override
   public void close() {
     limitsCores = false;
-    for (Path outside : joined.values()) {
+    for (Path outside : returnCgroupByJoined.values()) {
       try {
-        CgroupFiles.write(outside.resolve(CgroupFiles.PROCESSES), facts.process());
+        CgroupFiles.write(outside.resolve(CgroupFiles.PROCESSES), facts.processId());
       } catch (IOException _) {
         // The group stays, and is removed at the next start.
       }
     }
     cgroup.ifPresent(Cgroup::remove);
-    joined.keySet().stream().map(Path::getParent).forEach(CgroupFiles::remove);
-    joined.clear();
+    returnCgroupByJoined.keySet().stream().map(Path::getParent).forEach(CgroupFiles::remove);
+    returnCgroupByJoined.clear();
     scopes.close();
     starter.close();
   }

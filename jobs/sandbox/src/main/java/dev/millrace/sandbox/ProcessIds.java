@@ -76,8 +76,8 @@ final class ProcessIds {
       throw new IOException("the sandbox has no PID namespace");
     }
     List<String> words = new ArrayList<>(List.of(nsenter.toString(), "--pid=" + pid));
-    if (!resources.facts().root()) {
-      words.add("--user=" + path(Libc.openOwner(namespace), descriptors));
+    if (!resources.facts().runsAsRoot()) {
+      words.add("--user=" + path(Libc.openOwningUserNamespace(namespace), descriptors));
       words.add("--preserve-credentials");
     }
     words.addAll(List.of(shell.toString(), "-c", SCRIPT, "sh"));

@@ -73,7 +73,7 @@ record ProcessStat(
 
   /// Parses one of the process's `/proc` files with lines such as `RssAnon: 120 kB`, dropping the
   /// units.
-  Map<String, Long> numbers(String file) {
+  Map<String, Long> readNumericFields(String file) {
     Map<String, Long> numbers = new HashMap<>();
     Matcher line = NUMBER.matcher(read(file));
     while (line.find()) {

@@ -10,7 +10,7 @@ import java.util.Map;
 /// to the log. Setting `PYTHONUNBUFFERED` instead would also slow down `python3 a.py > out`.
 public final class PythonSite {
   /// The folder's path in a sandbox with namespaces.
-  static final String INSIDE = "/etc/python-log";
+  static final String SANDBOX_PATH = "/etc/python-log";
 
   private static final String VARIABLE = "PYTHONPATH";
   private static final String MODULE = "sitecustomize.py";
@@ -21,26 +21,30 @@ public final class PythonSite {
   /// of the log's pipe.
   public static void enable(Map<String, String> environment) {
     environment.merge(
-        VARIABLE, INSIDE, (given, _) -> given.isEmpty() ? INSIDE : INSIDE + ":" + given);
+        VARIABLE,
+        SANDBOX_PATH,
+        (given, _) -> given.isEmpty() ? SANDBOX_PATH : SANDBOX_PATH + ":" + given);
   }
 
   /// Replaces the sandbox path in `PYTHONPATH` with the folder's real path, for a program that runs
   /// without namespaces.
-  static void relocate(Map<String, String> environment, ExposedFiles shown) {
+  static void relocate(Map<String, String> environment, ExposedFiles exposedFiles) {
     environment.computeIfPresent(
         VARIABLE,
         (_, path) ->
-            path.startsWith(INSIDE) ? folder(shown) + path.substring(INSIDE.length()) : path);
+            path.startsWith(SANDBOX_PATH)
+                ? folder(exposedFiles) + path.substring(SANDBOX_PATH.length())
+                : path);
   }
 
-  static Path folder(ExposedFiles shown) {
-    return shown.folder().resolve("python");
+  static Path folder(ExposedFiles exposedFiles) {
+    return exposedFiles.folder().resolve("python");
   }
 
-  static void create(ExposedFiles shown) throws IOException {
-    Path folder = Files.createDirectory(folder(shown));
-    shown.open(
+  static void create(ExposedFiles exposedFiles) throws IOException {
+    Path folder = Files.createDirectory(folder(exposedFiles));
+    exposedFiles.open(
         Files.writeString(folder.resolve(MODULE), StartScript.resource(MODULE)), "r--r-----");
-    shown.open(folder, "rwxr-x---");
+    exposedFiles.open(folder, "rwxr-x---");
   }
 }

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 /// A folder that a sandboxed program can read but not change. The sandbox doesn't inspect its
 /// contents.
 ///
-/// @param host the path on this machine, inside [Sandbox#viewFolder]
+/// @param host the path on this machine, inside [Sandbox#readOnlyFolderParent]
 /// @param inside the path at which the program sees it: a top-level folder such as `/input`.
 ///   Without a sandbox, this path is replaced by the real one in variables whose names begin with
 ///   `MILLRACE_`

@@ -25,10 +25,10 @@ public final class RealPaths {
 
   /// A lookbehind for the start of a path. A path starts a word, or follows a short option as in
   /// `-I/program/lib`. It doesn't follow an expansion, as in `"$dir"/program/lib`.
-  private static final String BEFORE =
+  private static final String PATH_START =
       "(?:(?<![\\p{L}\\p{N}_/.~})*-])|(?<=\\s-[A-Za-z]))(?<!\\$\\w{1,64}\")(?<![})]\")";
 
-  private static final String AFTER = "(?![\\p{L}\\p{N}_.-])";
+  private static final String PATH_END = "(?![\\p{L}\\p{N}_.-])";
 
   /// Matches the uses of `/program` itself that can't be a search pattern: `cd /program`, and an
   /// unquoted glob such as `/program/*.R`.
@@ -55,7 +55,7 @@ public final class RealPaths {
         scratch.equals(folder) || !scratch.startsWith(folder)
             ? scratch
             : root.resolve(folder.relativize(scratch));
-    this.ownFile = ownFile(request);
+    this.ownFile = compileProgramFilePattern(request);
     for (ReadOnlyFolder view : request.folders()) {
       Files.createSymbolicLink(Path.of(folder + view.inside()), view.host());
     }
@@ -77,8 +77,9 @@ public final class RealPaths {
     return alias;
   }
 
-  private static Pattern ownFile(SandboxRequest request) {
-    StringJoiner paths = new StringJoiner("|", BEFORE + "(?:", ")" + AFTER).setEmptyValue("(?!)");
+  private static Pattern compileProgramFilePattern(SandboxRequest request) {
+    StringJoiner paths =
+        new StringJoiner("|", PATH_START + "(?:", ")" + PATH_END).setEmptyValue("(?!)");
     request.files().forEach(file -> paths.add(Pattern.quote(file.inside())));
     if (!request.files().isEmpty()) {
       paths.add(PROGRAM_FOLDER);
@@ -99,12 +100,12 @@ public final class RealPaths {
 
   /// Whether the command or a variable of the user mentions one of the run's fixed folders, and so
   /// may behave differently without namespaces.
-  public static boolean affects(SandboxRequest request) {
+  public static boolean mentionsFixedFolder(SandboxRequest request) {
     List<Pattern> folders =
         Stream.concat(
                 request.files().stream().limit(1).map(_ -> "/program"),
                 request.folders().stream().map(ReadOnlyFolder::inside))
-            .map(folder -> Pattern.compile(BEFORE + folder + AFTER))
+            .map(folder -> Pattern.compile(PATH_START + folder + PATH_END))
             .toList();
     Stream<String> variables =
         request.environment().entrySet().stream()

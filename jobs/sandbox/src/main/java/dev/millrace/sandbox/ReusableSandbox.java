@@ -52,7 +52,8 @@ final class ReusableSandbox implements AutoCloseable {
   /// nothing is wrong.
   private static final Set<String> REUSABLE_STATUSES = Set.of("0", "1");
 
-  private static final String INIT = CommandWrapper.FOR_INIT + StartScript.resource("init.sh");
+  private static final String INIT =
+      CommandWrapper.INIT_SCRIPT_DEFINITIONS + StartScript.resource("init.sh");
 
   private final SupervisedProcess supervised;
   private final List<ReusablePipe> pipes;
@@ -91,7 +92,7 @@ final class ReusableSandbox implements AutoCloseable {
       throw new IOException("its first process has ended: " + supervised.await());
     }
     this.firstProcess = supervised.firstProcess();
-    bubblewrapStarter.varyIds(firstProcess);
+    bubblewrapStarter.setNextPid(firstProcess);
     this.proc = cleanup.closeLater(new KernelFiles());
     this.initialState = SandboxState.read(firstProcess, pipes, proc);
   }
@@ -111,7 +112,7 @@ final class ReusableSandbox implements AutoCloseable {
   static ReusableSandbox open(BubblewrapStarter bubblewrapStarter, SandboxRequest request) {
     CleanupSteps cleanup = new CleanupSteps();
     ReusableSandbox sandbox =
-        cleanup.orUndo(() -> new ReusableSandbox(bubblewrapStarter, request, cleanup));
+        cleanup.runOrCleanUp(() -> new ReusableSandbox(bubblewrapStarter, request, cleanup));
     Thread.ofPlatform().daemon().name("sandbox-status").start(sandbox::readStatuses);
     return sandbox;
   }
@@ -126,14 +127,14 @@ final class ReusableSandbox implements AutoCloseable {
   /// describes.
   synchronized Optional<RunningProgram> start(
       SandboxRequest request, Optional<CommandWrapper> wrapper) {
-    if (ended || current != null || !supervised.restartTime(request.limits().timeMillis())) {
+    if (ended || current != null || !supervised.restartTimeLimit(request.limits().timeMillis())) {
       return Optional.empty();
     }
     CleanupSteps streams = new CleanupSteps();
-    Run run = streams.orUndo(() -> new Run(streams));
+    Run run = streams.runOrCleanUp(() -> new Run(streams));
     current = run;
     runs++;
-    sendToInit(StartScript.run(request, wrapper));
+    sendToInit(StartScript.reusableRunCommand(request, wrapper));
     return Optional.of(run);
   }
 
@@ -169,7 +170,7 @@ final class ReusableSandbox implements AutoCloseable {
         && REUSABLE_STATUSES.contains(status)
         && runs < MAX_RUNS
         && isClean()
-        && supervised.restartTime(IDLE_MILLIS)) {
+        && supervised.restartTimeLimit(IDLE_MILLIS)) {
       current.finish(Optional.of(new SandboxEnd.Exited(Integer.parseInt(status))));
     } else {
       sendToInit("exit " + status + "\n");
@@ -200,7 +201,7 @@ final class ReusableSandbox implements AutoCloseable {
     }
     current = null;
     run.finish(Optional.empty());
-    if (ended || !run.leftClean()) {
+    if (ended || !run.leftSandboxReusable()) {
       close();
     }
     run.streams.run();
@@ -267,7 +268,7 @@ final class ReusableSandbox implements AutoCloseable {
       writers.run();
     }
 
-    boolean leftClean() {
+    boolean leftSandboxReusable() {
       return end.getNow(Optional.empty()).isPresent();
     }
 
@@ -298,7 +299,7 @@ final class ReusableSandbox implements AutoCloseable {
 
     @Override
     public boolean reachedProcessLimit() {
-      return !leftClean() && supervised.reachedProcessLimit();
+      return !leftSandboxReusable() && supervised.reachedProcessLimit();
     }
 
     @Override

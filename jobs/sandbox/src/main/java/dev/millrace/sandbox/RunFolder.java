@@ -39,7 +39,7 @@ final class RunFolder {
   private static final int NAME_BYTES = 16;
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  private final ExposedFiles shown;
+  private final ExposedFiles exposedFiles;
   private final Path path;
   private final Path scratch;
   private final List<Path> readable = new ArrayList<>();
@@ -48,46 +48,48 @@ final class RunFolder {
   ///   program's processes have ended
   /// @param name distinguishes the run from the others of this sandbox
   RunFolder(
-      ExposedFiles shown,
+      ExposedFiles exposedFiles,
       SandboxRequest request,
       SandboxLevel level,
       String name,
       CleanupSteps cleanup)
       throws IOException {
-    this.shown = shown;
+    this.exposedFiles = exposedFiles;
     this.path =
-        shown.sibling(PARENT_SUFFIX).resolve(level == SandboxLevel.NONE ? name : randomName());
+        exposedFiles
+            .ensureSiblingFolder(PARENT_SUFFIX)
+            .resolve(level == SandboxLevel.NONE ? name : randomName());
     cleanup.add(() -> remove(path));
     createFolder(path.resolve("program"));
     readable.add(path);
     this.scratch = createScratch(path.resolve(SCRATCH), level);
-    shown.giveToSandboxUser(scratch);
-    shown.giveToSandboxUser(Files.createDirectory(scratch().resolve("out")));
+    exposedFiles.giveToSandboxUser(scratch);
+    exposedFiles.giveToSandboxUser(Files.createDirectory(scratch().resolve("out")));
     for (ReadOnlyFile file : request.files()) {
-      Path source = shown.show(file.host(), file.folder());
-      cleanup.add(() -> shown.release(source));
+      Path source = exposedFiles.expose(file.host(), file.folder());
+      cleanup.add(() -> exposedFiles.release(source));
       readable.add(source);
       link(source, path.resolve(file.inside().substring(1)));
     }
     request.folders().forEach(folder -> readable.add(folder.host()));
   }
 
-  private static Path createScratch(Path usual, SandboxLevel level) throws IOException {
+  private static Path createScratch(Path defaultPath, SandboxLevel level) throws IOException {
     if (level != SandboxLevel.NONE
-        || usual.toString().getBytes(UTF_8).length <= MAX_SCRATCH_PATH_BYTES
+        || defaultPath.toString().getBytes(UTF_8).length <= MAX_SCRATCH_PATH_BYTES
         || !Files.isWritable(SHORT_PARENT)) {
-      return Files.createDirectory(usual);
+      return Files.createDirectory(defaultPath);
     }
     Path elsewhere = SHORT_PARENT.resolve(SHORT_PREFIX + randomName());
-    Files.createSymbolicLink(usual, elsewhere);
+    Files.createSymbolicLink(defaultPath, elsewhere);
     return Files.createDirectory(
         elsewhere,
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
   }
 
   /// Removes the folders of all runs, including those that a killed node left.
-  static void removeAll(ExposedFiles shown) {
-    Path parent = Path.of(shown.folder() + PARENT_SUFFIX);
+  static void removeAll(ExposedFiles exposedFiles) {
+    Path parent = Path.of(exposedFiles.folder() + PARENT_SUFFIX);
     for (String name : Objects.requireNonNullElse(parent.toFile().list(), new String[0])) {
       remove(parent.resolve(name));
     }
@@ -131,7 +133,7 @@ final class RunFolder {
   /// Adds a file that the program can read.
   Path write(String name, byte[] content) throws IOException {
     Path file = Files.write(path.resolve(name), content);
-    shown.open(file, "r--r-----");
+    exposedFiles.open(file, "r--r-----");
     return file;
   }
 
@@ -158,7 +160,7 @@ final class RunFolder {
   private void createFolder(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
       createFolder(Objects.requireNonNull(folder.getParent()));
-      shown.open(Files.createDirectory(folder), "rwxr-x---");
+      exposedFiles.open(Files.createDirectory(folder), "rwxr-x---");
     }
   }
 }

@@ -74,7 +74,7 @@ public interface RunningProgram extends AutoCloseable {
   /// Restarts the time limit, for a program that was started in advance, before its work was ready.
   ///
   /// @return false if the program has ended or is being stopped
-  default boolean restartTime() {
+  default boolean restartTimeLimit() {
     return false;
   }
 

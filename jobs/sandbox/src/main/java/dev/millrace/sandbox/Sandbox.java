@@ -38,7 +38,7 @@ public interface Sandbox {
   /// because it may contain a mount.
   ///
   /// @throws dev.millrace.base.MillraceException IO_ERROR
-  Path viewFolder();
+  Path readOnlyFolderParent();
 
   /// Creates an empty folder for an [EnvironmentFolder]. It belongs to the user that programs run
   /// as, and no other user can reach it. The caller removes it with [Folders#remove], or else it is

@@ -52,7 +52,7 @@ final class SandboxAdvice {
 
   /// Matches bubblewrap's error messages for a machine that forbids namespaces, or for a container
   /// whose seccomp filter refuses a step of setting them up.
-  private static final Pattern SET_UP_STEP =
+  private static final Pattern NAMESPACE_SETUP_ERROR =
       Pattern.compile(
           "bwrap: .*(namespace|[ug]id map|setgroups|loopback|/ slave|mount (proc|tmpfs|devpts)|pivot_root|Operation not permitted|Unknown option).*");
 
@@ -61,25 +61,25 @@ final class SandboxAdvice {
   /// Whether bubblewrap's error message shows that the machine doesn't allow namespaces. Only then
   /// may Millrace fall back to a weaker sandbox level.
   static boolean lacksNamespaces(String stderr, MachineFacts facts) {
-    return SET_UP_STEP.matcher(stderr).matches()
-        && !namespaces(stderr, facts).equals(UPDATE_OR_REPORT);
+    return NAMESPACE_SETUP_ERROR.matcher(stderr).matches()
+        && !forSetupFailure(stderr, facts).equals(UPDATE_OR_REPORT);
   }
 
   /// Returns the advice for a self-test that did not finish.
   ///
   /// @param end how the test's program ended
-  static String untested(SandboxEnd end) {
+  static String forUnfinishedTest(SandboxEnd end) {
     return end instanceof SandboxEnd.OutOfTime ? BUSY : UPDATE_OR_REPORT;
   }
 
   /// The advice for a sandbox that could not be set up.
   ///
   /// @param stderr the error message of bubblewrap
-  static String namespaces(String stderr, MachineFacts facts) {
-    if (facts.setting(COUNT_SETTING).filter("0"::equals).isPresent()) {
+  static String forSetupFailure(String stderr, MachineFacts facts) {
+    if (facts.kernelSetting(COUNT_SETTING).filter("0"::equals).isPresent()) {
       return "as root: sysctl -w user.max_user_namespaces=10000, and make it permanent in /etc/sysctl.d";
     }
-    if (facts.setting(CLONE_SETTING).filter("0"::equals).isPresent()) {
+    if (facts.kernelSetting(CLONE_SETTING).filter("0"::equals).isPresent()) {
       return "as root: sysctl -w kernel.unprivileged_userns_clone=1, and make it permanent in /etc/sysctl.d";
     }
     if (stderr.contains("Unknown option")) {
@@ -87,7 +87,7 @@ final class SandboxAdvice {
     }
     // house: bubblewrap reports the cause only as text, which it never translates
     boolean denied = stderr.contains("Permission denied") || stderr.contains("not permitted");
-    if (denied && facts.setting(APPARMOR_SETTING).filter("1"::equals).isPresent()) {
+    if (denied && facts.kernelSetting(APPARMOR_SETTING).filter("1"::equals).isPresent()) {
       return APPARMOR;
     }
     // house: bubblewrap reports this cause only as text too

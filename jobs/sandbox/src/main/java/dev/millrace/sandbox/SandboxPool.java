@@ -67,7 +67,7 @@ final class SandboxPool {
   private static boolean canShare(SandboxRequest request) {
     return request.limits().scratchBytes() <= request.limits().memoryBytes()
         && request.software().filter(EnvironmentFolder::writable).isEmpty()
-        && request.image().map(ImageRoot::hasUsualFolders).orElse(true)
+        && request.image().map(ImageRoot::usesDefaultLayout).orElse(true)
         && request.environment().keySet().stream().noneMatch(SHELL_VARIABLE.asMatchPredicate());
   }
 

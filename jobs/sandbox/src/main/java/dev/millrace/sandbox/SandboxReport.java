@@ -46,10 +46,10 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
     }
   }
 
-  /// The report of a test that could not continue after `missing`. The `known` properties hold, and
-  /// the rest was not tested.
-  static SandboxReport stoppedAt(List<Property> known, Property missing) {
-    List<Property> all = new ArrayList<>(known);
+  /// The report of a test that could not continue after `missing`. The `passed` properties hold,
+  /// and the rest was not tested.
+  static SandboxReport stoppedAt(List<Property> passed, Property missing) {
+    List<Property> all = new ArrayList<>(passed);
     all.add(missing);
     for (IsolationProperty isolationProperty : IsolationProperty.values()) {
       if (all.stream().noneMatch(property -> property.name().equals(isolationProperty.title()))) {
@@ -66,14 +66,14 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
   /// Whether the self-test passed: every property that the level requires holds. The caller decides
   /// who may use that level.
   public boolean complete() {
-    return properties.stream().noneMatch(SandboxReport::refuses);
+    return properties.stream().noneMatch(SandboxReport::blocksPrograms);
   }
 
   /// Checks that this level can run container images, which need a mount namespace.
   ///
   /// @param what the image's name in the message
   /// @throws MillraceException SANDBOX_INCOMPLETE
-  public void requireImages(String what) {
+  public void requireImageSupport(String what) {
     if (!level.hasNamespaces()) {
       throw new MillraceException(
           ErrorCode.SANDBOX_INCOMPLETE,
@@ -88,13 +88,13 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
             property -> property.holds() && property.name().equals(isolationProperty.title()));
   }
 
-  private static boolean refuses(Property property) {
+  private static boolean blocksPrograms(Property property) {
     return !property.holds() && property.needed();
   }
 
   /// Returns the resources whose limits this machine can't enforce, one word each, such as
   /// `processors` for CPU time.
-  public List<String> notLimited() {
+  public List<String> unenforcedLimits() {
     boolean processors =
         properties.stream()
             .anyMatch(property ->
@@ -108,7 +108,7 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
   public String refusal() {
     Property missing =
         properties.stream()
-            .filter(SandboxReport::refuses)
+            .filter(SandboxReport::blocksPrograms)
             .findFirst()
             .orElseThrow(() -> new IllegalStateException("bug: nothing is refused"));
     String remedy =

@@ -148,7 +148,7 @@ public record SandboxRequest(
             command, environment, files, limits, Trust.RELAXED, folders, software, image);
   }
 
-  public SandboxRequest with(List<ReadOnlyFolder> others) {
+  public SandboxRequest withFolders(List<ReadOnlyFolder> others) {
     return new SandboxRequest(command, environment, files, limits, trust, others, software, image);
   }
 
@@ -162,12 +162,12 @@ public record SandboxRequest(
         otherCommand, Map.of(), files, limits, trust, folders, software, image);
   }
 
-  public SandboxRequest in(EnvironmentFolder other) {
+  public SandboxRequest withEnvironment(EnvironmentFolder other) {
     return new SandboxRequest(
         command, environment, files, limits, trust, folders, Optional.of(other), image);
   }
 
-  public SandboxRequest in(ImageRoot other) {
+  public SandboxRequest withEnvironment(ImageRoot other) {
     return new SandboxRequest(
         command, environment, files, limits, trust, folders, software, Optional.of(other));
   }
@@ -179,7 +179,7 @@ public record SandboxRequest(
 
   /// The size of the largest file that the program has space for: in its scratch folder, in shared
   /// memory, or in the environment that it unpacks. A writable bind enforces its own limit.
-  long fileBytes() {
+  long maxFileBytes() {
     if (image.stream().flatMap(root -> root.binds().stream()).anyMatch(Bind::writable)) {
       return UNLIMITED_BYTES;
     }

@@ -71,18 +71,18 @@ final class SandboxResources implements AutoCloseable {
     Files.createDirectories(
         attemptsFolder(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    String name = groupsName(folder);
+    String name = cgroupName(folder);
     this.scopes = new SystemdScopes(facts, starter, name);
     this.finder = new CgroupFinder(facts, scopes, folder.resolve("groups"), name);
     finder.removeLeftovers();
-    this.shown = openShown();
+    this.shown = openExposedFiles();
     shown.ifPresent(RunFolder::removeAll);
     this.scratch = shown.map(files -> new ScratchLocation(files, disk));
     scratch.ifPresent(ScratchLocation::clear);
     this.environments = shown.map(EnvironmentsDirectory::new);
     Optional<Architecture> architecture = architecture();
     if (architecture.isPresent()) {
-      Files.write(filter(), SeccompFilter.bytes(architecture.get()));
+      Files.write(seccompFilterFile(), SeccompFilter.compileDenyList(architecture.get()));
     }
   }
 
@@ -102,7 +102,7 @@ final class SandboxResources implements AutoCloseable {
   }
 
   /// The name of the sandbox's folders in the cgroup hierarchies.
-  static String groupsName(Path folder) {
+  static String cgroupName(Path folder) {
     return "millrace-" + tag(folder);
   }
 
@@ -112,21 +112,22 @@ final class SandboxResources implements AutoCloseable {
     return Text.hex(Arrays.copyOf(digest, TAG_BYTES));
   }
 
-  private Optional<ExposedFiles> openShown() throws IOException {
-    if (!facts.root()) {
+  private Optional<ExposedFiles> openExposedFiles() throws IOException {
+    if (!facts.runsAsRoot()) {
       return Optional.of(ExposedFiles.open(folder.resolve("shown"), false));
     }
-    for (Path open : facts.publicFolders()) {
+    for (Path publicFolder : facts.publicFolders()) {
       try {
-        if (!Files.isDirectory(open)) {
-          Files.createDirectories(open);
-          Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxr-xr-x"));
+        if (!Files.isDirectory(publicFolder)) {
+          Files.createDirectories(publicFolder);
+          Files.setPosixFilePermissions(publicFolder, PosixFilePermissions.fromString("rwxr-xr-x"));
         }
-        if (ExposedFiles.othersMayEnter(open)) {
-          return Optional.of(ExposedFiles.open(open.resolve(tag(folder)), true));
+        if (ExposedFiles.othersMayEnter(publicFolder)) {
+          return Optional.of(ExposedFiles.open(publicFolder.resolve(tag(folder)), true));
         }
       } catch (IOException e) {
-        LOG.warn("event=shown-folder-unusable folder={} reason=\"{}\"", open, e.getMessage());
+        LOG.warn(
+            "event=shown-folder-unusable folder={} reason=\"{}\"", publicFolder, e.getMessage());
       }
     }
     return Optional.empty();
@@ -165,7 +166,7 @@ final class SandboxResources implements AutoCloseable {
     return made;
   }
 
-  private synchronized void closeGroups() throws IOException {
+  private synchronized void closeCgroups() throws IOException {
     if (cgroupFactory != null) {
       finder.close(cgroupFactory);
     }
@@ -178,20 +179,20 @@ final class SandboxResources implements AutoCloseable {
 
   /// Returns the folder of files prepared for programs. It is absent if the node runs as root and
   /// found no folder that the programs' user can enter.
-  Optional<ExposedFiles> shown() {
+  Optional<ExposedFiles> exposedFiles() {
     return shown;
   }
 
-  /// Returns the manager of scratch space, which is present whenever [#shown] is.
+  /// Returns the manager of scratch space, which is present whenever [#exposedFiles] is.
   Optional<ScratchLocation> scratch() {
     return scratch;
   }
 
-  /// Implements [Sandbox#viewFolder].
+  /// Implements [Sandbox#readOnlyFolderParent].
   Path viewFolder() {
     try {
       return shown.isPresent()
-          ? shown.get().sibling("-views")
+          ? shown.get().ensureSiblingFolder("-views")
           : Files.createDirectories(folder.resolve("views"));
     } catch (IOException e) {
       throw new MillraceException(
@@ -210,10 +211,10 @@ final class SandboxResources implements AutoCloseable {
   }
 
   Optional<Architecture> architecture() {
-    return Architecture.named(facts.architecture());
+    return Architecture.fromJavaName(facts.architecture());
   }
 
-  Path filter() {
+  Path seccompFilterFile() {
     return folder.resolve("filter");
   }
 
@@ -222,7 +223,7 @@ final class SandboxResources implements AutoCloseable {
   }
 
   /// The path of a file that belongs to the attempt `name`.
-  Path ofAttempt(String name, String suffix) {
+  Path attemptFile(String name, String suffix) {
     return attemptsFolder().resolve(name + suffix);
   }
 
@@ -240,9 +241,9 @@ final class SandboxResources implements AutoCloseable {
   /// @throws MillraceException IO_ERROR, and any error from `preparation`
   <T> T prepare(Preparation<T> preparation) {
     CleanupSteps cleanup = new CleanupSteps();
-    return cleanup.orUndo(() -> {
+    return cleanup.runOrCleanUp(() -> {
       String name = "a" + attemptCounter.incrementAndGet();
-      Cgroup cgroup = cgroupFactory().make(name);
+      Cgroup cgroup = cgroupFactory().create(name);
       cleanup.add(cgroup::remove);
       return preparation.make(name, cgroup, cleanup);
     });
@@ -253,8 +254,8 @@ final class SandboxResources implements AutoCloseable {
   synchronized WarmShells shells(Path shell) {
     WarmShells made = shells;
     if (made == null) {
-      int most = Math.max(1, Slots.ofThisProcess().defaultCount() / 2);
-      made = new WarmShells(this, shell, most);
+      int maxShells = Math.max(1, Slots.ofThisProcess().defaultCount() / 2);
+      made = new WarmShells(this, shell, maxShells);
       shells = made;
     }
     return made;
@@ -296,8 +297,8 @@ final class SandboxResources implements AutoCloseable {
     boolean environmentsRemoved = environments.map(EnvironmentsDirectory::clear).orElse(true);
     shown.ifPresent(ExposedFiles::close);
     try {
-      closeGroups();
-      Files.deleteIfExists(filter());
+      closeCgroups();
+      Files.deleteIfExists(seccompFilterFile());
       Files.deleteIfExists(attemptsFolder());
       if (environmentsRemoved) { // Otherwise keep the folder, so that the next start cleans up.
         Files.deleteIfExists(folder);

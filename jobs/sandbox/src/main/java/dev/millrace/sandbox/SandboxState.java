@@ -35,21 +35,21 @@ record SandboxState(Map<Path, List<Object>> files, List<String> inherited, Strin
 
   /// Reads the state. Only the sandbox's first process may be running.
   ///
-  /// @param first the `/proc` folder of that process
-  static SandboxState read(Path first, List<ReusablePipe> pipes, KernelFiles proc)
+  /// @param firstProcess the `/proc` folder of that process
+  static SandboxState read(Path firstProcess, List<ReusablePipe> pipes, KernelFiles proc)
       throws IOException {
     Map<Path, List<Object>> files = new HashMap<>();
     for (String folder : WRITABLE) {
-      add(first.resolve("root/" + folder), files);
+      add(firstProcess.resolve("root/" + folder), files);
     }
     for (ReusablePipe pipe : pipes) {
       files.put(pipe.path(), List.of(Files.getPosixFilePermissions(pipe.path())));
     }
-    String[] status = proc.read(first.resolve("stat")).split(" ", -1);
+    String[] status = proc.read(firstProcess.resolve("stat")).split(" ", -1);
     return new SandboxState(
         files,
-        List.of(proc.read(first.resolve("limits")), status[NICE], status[POLICY]),
-        proc.read(first.resolve("net/dev")));
+        List.of(proc.read(firstProcess.resolve("limits")), status[NICE], status[POLICY]),
+        proc.read(firstProcess.resolve("net/dev")));
   }
 
   private static void add(Path file, Map<Path, List<Object>> files) throws IOException {

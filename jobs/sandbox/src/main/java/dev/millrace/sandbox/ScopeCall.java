@@ -28,7 +28,7 @@ final class ScopeCall {
   /// @param group this process's cgroup, as a path in the kernel's hierarchy
   /// @param readCgroupFile returns the contents of a named file of that cgroup, such as
   ///   `memory.max`
-  static List<String> words(
+  static List<String> commandLine(
       Path busctl,
       ScopePlan plan,
       String unit,

@@ -14,15 +14,15 @@ final class ScratchLocation {
   private static final Logger LOG = LoggerFactory.getLogger(ScratchLocation.class);
   private static final String SUFFIX = "-scratch";
 
-  private final ExposedFiles shown;
+  private final ExposedFiles exposedFiles;
   private final DiskScratch disk;
   private final Path parent;
   private final Path mountPoint;
 
-  ScratchLocation(ExposedFiles shown, DiskScratch disk) {
-    this.shown = shown;
+  ScratchLocation(ExposedFiles exposedFiles, DiskScratch disk) {
+    this.exposedFiles = exposedFiles;
     this.disk = disk;
-    this.parent = Path.of(shown.folder() + SUFFIX);
+    this.parent = Path.of(exposedFiles.folder() + SUFFIX);
     this.mountPoint = parent.resolve("mount");
   }
 
@@ -37,7 +37,7 @@ final class ScratchLocation {
 
   /// Returns the mount point, after creating the folder above it.
   Path mountPoint() throws IOException {
-    var _ = shown.sibling(SUFFIX);
+    var _ = exposedFiles.ensureSiblingFolder(SUFFIX);
     return mountPoint;
   }
 

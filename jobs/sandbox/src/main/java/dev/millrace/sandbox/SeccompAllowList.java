@@ -96,7 +96,7 @@ final class SeccompAllowList {
   ///   [SandboxRequest.Trust#RELAXED]
   /// @param keepsTimes whether the program may set the times of open files, for
   ///   [EnvironmentFolder.Access#UNPACK]
-  static byte[] bytes(
+  static byte[] compile(
       Architecture architecture, int landlockAbi, boolean relaxed, boolean keepsTimes) {
     SeccompAllowList list = new SeccompAllowList(architecture, keepsTimes);
     for (String[] call : CALLS) {

@@ -74,7 +74,7 @@ final class SeccompFilter {
   }
 
   /// Returns the compiled filter for programs of `architecture`.
-  static byte[] bytes(Architecture architecture) {
+  static byte[] compileDenyList(Architecture architecture) {
     SeccompFilter filter = new SeccompFilter(architecture);
     filter.writeDenyList(architecture);
     return filter.toBytes();

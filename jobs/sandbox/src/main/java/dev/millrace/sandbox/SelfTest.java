@@ -71,7 +71,7 @@ final class SelfTest {
   /// A script that uses more CPU time than the test's quota allows in one scheduling period. The
   /// quota is so small that setting up the sandbox nearly uses it up. With a larger one, the
   /// program wouldn't be throttled on a busy machine.
-  private static final String BURN =
+  private static final String BURN_CPU =
       "burn() { i=0; while [ $i -lt 5000 ]; do i=$((i + 1)); done; }; burn & burn; wait";
 
   private static final String ESCAPE_SESSION =
@@ -102,7 +102,7 @@ final class SelfTest {
 
   /// Returns the report for a machine on which bubblewrap is installed but can't start a program.
   /// `why` is the result of [#startProblem].
-  SandboxReport stopped(String why) {
+  SandboxReport startFailureReport(String why) {
     return SandboxReport.stoppedAt(List.of(bubblewrap("it is installed")), refused(why));
   }
 
@@ -111,19 +111,19 @@ final class SelfTest {
   /// @param lacking the missing properties that keep this machine from using namespaces
   SandboxReport run(List<Property> lacking) {
     long startMillis = startMillis();
-    try (RunningProgram burning = start.start(request(CPU_TEST_LIMITS, BURN))) {
+    try (RunningProgram cpuTestProgram = start.start(request(CPU_TEST_LIMITS, BURN_CPU))) {
       List<Property> found = new ArrayList<>(lacking);
       found.addAll(
           switch (start) {
-            case BubblewrapStarter bubblewrap -> isolation(bubblewrap, startMillis);
-            case LandlockStarter launched -> isolation(launched);
+            case BubblewrapStarter bubblewrap -> testIsolation(bubblewrap, startMillis);
+            case LandlockStarter launched -> testIsolation(launched);
           });
-      found.add(memory());
-      found.add(processes(startMillis));
-      found.add(processor(burning));
-      found.add(kill());
+      found.add(testMemoryLimit());
+      found.add(testProcessLimit(startMillis));
+      found.add(testCpuLimit(cpuTestProgram));
+      found.add(testKill());
       if (start instanceof BubblewrapStarter bubblewrap && new SandboxReport(found).complete()) {
-        found.add(reuse(bubblewrap));
+        found.add(testReuse(bubblewrap));
       }
       return new SandboxReport(start.level(), found);
     } catch (IOException e) {
@@ -132,7 +132,7 @@ final class SelfTest {
     }
   }
 
-  private List<Property> isolation(BubblewrapStarter bubblewrap, long startMillis)
+  private List<Property> testIsolation(BubblewrapStarter bubblewrap, long startMillis)
       throws IOException {
     List<Property> found = new ArrayList<>();
     found.add(bubblewrap("a sandbox takes " + startMillis + " ms"));
@@ -154,12 +154,12 @@ final class SelfTest {
     }
     found.addAll(probeIsolation(start::start, "bwrap"));
     if (!hasSizedScratch()) {
-      found.add(polledScratch());
+      found.add(testPolledScratchLimit());
     }
     return found;
   }
 
-  private List<Property> isolation(LandlockStarter launched) throws IOException {
+  private List<Property> testIsolation(LandlockStarter launched) throws IOException {
     List<Property> found = new ArrayList<>();
     if (launched.level() == SandboxLevel.NONE) {
       found.add(
@@ -171,7 +171,7 @@ final class SelfTest {
       found.add(Property.held(LANDLOCK, describeLandlock(launched.landlockAbi())));
       found.addAll(probeIsolation(start::start, ""));
     }
-    found.add(polledScratch());
+    found.add(testPolledScratchLimit());
     return found;
   }
 
@@ -188,14 +188,14 @@ final class SelfTest {
     return start instanceof BubblewrapStarter bubblewrap && bubblewrap.supports("--size");
   }
 
-  private Property polledScratch() {
+  private Property testPolledScratchLimit() {
     String title = IsolationProperty.SCRATCH.title();
     String tried = "write 2 MiB where 1 MiB is allowed";
     SandboxEnd end = run(PROBE_LIMITS, FILL_SCRATCH, "").end();
     return end instanceof SandboxEnd.OutOfScratch
         ? Property.held(title, tried)
         : Property.missing(
-            title, tried + ", and it ended with " + end, SandboxAdvice.untested(end));
+            title, tried + ", and it ended with " + end, SandboxAdvice.forUnfinishedTest(end));
   }
 
   private Property refused(String why) {
@@ -205,7 +205,7 @@ final class SelfTest {
         : Property.missing(
             IsolationProperty.NAMESPACES.title(),
             why,
-            SandboxAdvice.namespaces(why, resources.facts()));
+            SandboxAdvice.forSetupFailure(why, resources.facts()));
   }
 
   private static Property bubblewrap(String detail) {
@@ -222,7 +222,7 @@ final class SelfTest {
 
   /// Tests whether a sandbox can safely be reused after an earlier run has left files in it. If
   /// not, each run gets a sandbox of its own.
-  private Property reuse(BubblewrapStarter bubblewrap) {
+  private Property testReuse(BubblewrapStarter bubblewrap) {
     String title = IsolationProperty.REUSE.title();
     if (!bubblewrap.supports("--perms")) {
       return Property.missingOptional(
@@ -275,41 +275,41 @@ final class SelfTest {
   private List<Property> probeIsolation(
       Function<SandboxRequest, RunningProgram> starter, String firstProcess) throws IOException {
     List<Property> found = new ArrayList<>();
-    Path open =
+    Path hostFile =
         // house: it stays empty
         Files.createTempFile(
             "millrace-host",
             ".txt",
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r--r--")));
-    Path shipped = resources.ofAttempt("self-test", "");
-    String canary = "canary-" + open.getFileName();
+    Path shipped = resources.attemptFile("self-test", "");
+    String canary = "canary-" + hostFile.getFileName();
     List<String> outside = List.of(start.shell().toString(), "-c", "read -r line", canary);
     Process process = resources.starter().start(outside, Map.of(), Path.of("/"));
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
 
       Files.write(shipped, new byte[0]);
       resources
-          .shown()
+          .exposedFiles()
           .orElseThrow()
-          .giveToSandboxUser(open); // so that only the sandbox protects it
+          .giveToSandboxUser(hostFile); // so that only the sandbox protects it
       String target = start.level().hasNamespaces() ? canary : Long.toString(process.pid());
-      String known =
-          open + "\n" + listener.getLocalPort() + "\n" + target + "\n" + firstProcess + "\n";
+      String probeInput =
+          hostFile + "\n" + listener.getLocalPort() + "\n" + target + "\n" + firstProcess + "\n";
       SandboxRequest request =
           new SandboxRequest(
-              lookCommand(),
+              probeCommand(),
               Map.of(),
               List.of(new ReadOnlyFile(shipped, ReadOnlyFile.FOLDER + "shipped", false)),
               PROBE_LIMITS,
               false,
               List.of(),
               Optional.empty());
-      Outcome outcome = finish(starter.apply(request), known);
+      Outcome outcome = finish(starter.apply(request), probeInput);
       SelfTestOutput testOutput = SelfTestOutput.parse(outcome.output());
       for (IsolationProperty isolationProperty : IsolationProperty.values()) {
         if (isolationProperty == IsolationProperty.ENVIRONMENT) {
           found.add(testOutput.environment(outcome.end()));
-        } else if (!isolationProperty.key().isEmpty()
+        } else if (!isolationProperty.selfTestKey().isEmpty()
             && (isolationProperty != IsolationProperty.SCRATCH || hasSizedScratch())) {
           found.add(testOutput.property(isolationProperty, outcome.end()));
         }
@@ -317,14 +317,14 @@ final class SelfTest {
       return found;
     } finally {
       process.destroyForcibly();
-      Files.delete(open);
+      Files.delete(hostFile);
       Files.deleteIfExists(shipped);
     }
   }
 
   /// Returns the command that runs the probe script. `look.sh` writes to paths that are private
   /// only inside a namespace, so `look-restricted.sh` is used without namespaces.
-  private List<String> lookCommand() {
+  private List<String> probeCommand() {
     String functions = StartScript.resource("probe.sh");
     if (!(start instanceof BubblewrapStarter bubblewrap)) {
       return List.of("sh", "-c", functions + StartScript.resource("look-restricted.sh"));
@@ -337,11 +337,11 @@ final class SelfTest {
                 "look",
                 Long.toString(hasSizedScratch() ? PROBE_LIMITS.scratchBytes() : 0),
                 Long.toString(PROBE_LIMITS.memoryBytes())),
-            bubblewrap.furtherPaths().stream())
+            bubblewrap.extraVisiblePaths().stream())
         .toList();
   }
 
-  private Property memory() {
+  private Property testMemoryLimit() {
     Outcome outcome = run(MEMORY_TEST_LIMITS, EAT_MEMORY, "");
     String tried = "take 256 MiB where 32 MiB are allowed";
     return outcome.end() instanceof SandboxEnd.OutOfMemory
@@ -356,7 +356,7 @@ final class SelfTest {
   /// Tests that a program can't exceed its process limit.
   ///
   /// @param startMillis how long it currently takes to set up a sandbox
-  private Property processes(long startMillis) {
+  private Property testProcessLimit(long startMillis) {
     boolean polled = !resources.cgroupFactory().controllers().contains(Controller.PIDS);
     SandboxLimits limits =
         new SandboxLimits(
@@ -366,7 +366,7 @@ final class SelfTest {
             ByteUnits.MIB,
             polled ? HANG_MILLIS : FORK_MILLIS + FORK_STARTS * startMillis);
     Outcome outcome = run(limits, FORK + "; wait", "");
-    int spare = start.level().hasNamespaces() ? 0 : CgroupFactory.OWN_PROCESSES;
+    int spare = start.level().hasNamespaces() ? 0 : CgroupFactory.SANDBOX_PROCESSES;
     long forked = outcome.output().lines().filter("forked"::equals).count();
     String tried = "start " + FORKS + " processes where " + MAX_PROCESSES + " are allowed";
     return outcome.end() instanceof SandboxEnd.OutOfProcesses
@@ -379,10 +379,10 @@ final class SelfTest {
             outcome.end());
   }
 
-  private Property processor(RunningProgram burning) {
-    SandboxEnd end = burning.await();
+  private Property testCpuLimit(RunningProgram cpuTestProgram) {
+    SandboxEnd end = cpuTestProgram.await();
     long throttled =
-        burning instanceof SupervisedProcess supervised ? supervised.throttledPeriods() : 0;
+        cpuTestProgram instanceof SupervisedProcess supervised ? supervised.throttledPeriods() : 0;
     String tried = "keep two processors busy where 3 % of one are allowed";
     return throttled > 0
         ? Property.held(
@@ -399,7 +399,8 @@ final class SelfTest {
       IsolationProperty isolationProperty, Controller controller, String detail, SandboxEnd end) {
     CgroupFactory cgroupFactory = resources.cgroupFactory();
     if (controller != Controller.CPU || cgroupFactory.controllers().contains(controller)) {
-      return Property.missing(isolationProperty.title(), detail, SandboxAdvice.untested(end));
+      return Property.missing(
+          isolationProperty.title(), detail, SandboxAdvice.forUnfinishedTest(end));
     }
     String lacking =
         "no controller '"
@@ -410,7 +411,7 @@ final class SelfTest {
   }
 
   /// Kills a program whose children began their own sessions, and then looks for these children.
-  private Property kill() throws IOException {
+  private Property testKill() throws IOException {
     String title = IsolationProperty.KILL.title();
     try (SupervisedProcess supervised = start.start(request(KILL_TEST_LIMITS, ESCAPE_SESSION))) {
       byte[] ready = supervised.stdout().readNBytes("ready\n".length());
@@ -419,7 +420,7 @@ final class SelfTest {
       SandboxEnd end = supervised.await();
       if (ready.length == 0) {
         return Property.missing(
-            title, "the test could not be done: " + end, SandboxAdvice.untested(end));
+            title, "the test could not be done: " + end, SandboxAdvice.forUnfinishedTest(end));
       }
       long left = processes.stream().filter(process -> !isGone(process)).count();
       String tried = "survive the kill in their own sessions: " + processes.size() + " processes";

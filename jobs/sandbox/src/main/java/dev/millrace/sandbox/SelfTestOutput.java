@@ -28,24 +28,29 @@ record SelfTestOutput(List<String> lines) {
   ///
   /// @param end how the script ended, which is included in the report if the script didn't get far
   ///   enough
-  Property property(IsolationProperty trait, SandboxEnd end) {
-    List<String> broke = attempts("broke", trait);
+  Property property(IsolationProperty isolationProperty, SandboxEnd end) {
+    List<String> broke = attempts("broke", isolationProperty);
     if (!broke.isEmpty()) {
       return Property.missing(
-          trait.title(), "broken: " + String.join("; ", broke), SandboxAdvice.UPDATE_OR_REPORT);
+          isolationProperty.title(),
+          "broken: " + String.join("; ", broke),
+          SandboxAdvice.UPDATE_OR_REPORT);
     }
-    List<String> held = attempts("held", trait);
+    List<String> held = attempts("held", isolationProperty);
     if (held.isEmpty() || !lines.contains(END)) {
       return Property.missing(
-          trait.title(), "the test could not be done: " + end, SandboxAdvice.untested(end));
+          isolationProperty.title(),
+          "the test could not be done: " + end,
+          SandboxAdvice.forUnfinishedTest(end));
     }
     String first = held.getFirst();
     return Property.held(
-        trait.title(), held.size() == 1 ? first : first + ", and " + (held.size() - 1) + " more");
+        isolationProperty.title(),
+        held.size() == 1 ? first : first + ", and " + (held.size() - 1) + " more");
   }
 
-  private List<String> attempts(String word, IsolationProperty trait) {
-    String start = word + " " + trait.key() + " ";
+  private List<String> attempts(String word, IsolationProperty isolationProperty) {
+    String start = word + " " + isolationProperty.selfTestKey() + " ";
     return lines.stream()
         .filter(line -> line.startsWith(start))
         .map(line -> line.substring(start.length()))
@@ -73,7 +78,7 @@ record SelfTestOutput(List<String> lines) {
     }
     if (seen.isEmpty() || !lines.contains(END)) {
       return Property.missing(
-          title, "the test could not be done: " + end, SandboxAdvice.untested(end));
+          title, "the test could not be done: " + end, SandboxAdvice.forUnfinishedTest(end));
     }
     return Property.held(title, "read the variables of every process inside");
   }

@@ -61,12 +61,15 @@ public final class SharedFolders {
       }
       Path real = folder.toRealPath();
       if (ACCOUNTS.startsWith(real)
-          || NEVER_WITHIN.stream().anyMatch(own -> overlap(own, real) || overlap(own, folder))) {
+          || NEVER_WITHIN.stream()
+              .anyMatch(protectedPath ->
+                  overlap(protectedPath, real) || overlap(protectedPath, folder))) {
         return Optional.of("belongs to the system");
       }
-      for (Path own : secretPaths) {
-        if (overlap(Files.exists(own) ? own.toRealPath() : own, real)) {
-          return Optional.of("would expose Millrace's files in " + own);
+      for (Path protectedPath : secretPaths) {
+        if (overlap(
+            Files.exists(protectedPath) ? protectedPath.toRealPath() : protectedPath, real)) {
+          return Optional.of("would expose Millrace's files in " + protectedPath);
         }
       }
       return root && !ExposedFiles.othersMayEnter(real)
@@ -81,11 +84,11 @@ public final class SharedFolders {
   /// every program can read.
   Optional<Path> exposedSecret() {
     return secretPaths.stream()
-        .filter(own -> {
+        .filter(protectedPath -> {
           try {
-            return HostView.isVisible(own.toRealPath(), List.of());
+            return HostView.isVisible(protectedPath.toRealPath(), List.of());
           } catch (IOException _) {
-            return HostView.isVisible(own, List.of());
+            return HostView.isVisible(protectedPath, List.of());
           }
         })
         .findFirst();

@@ -68,7 +68,7 @@ final class StartScript {
   private static final String OPEN_FILES_OF_STEPS =
       "ulimit -n 65536 || ulimit -n \"$(ulimit -H -n)\"";
 
-  private static final String BECOME = OPEN_FILES + " 2> /dev/null\nexec \"$@\"\n";
+  private static final String EXEC_COMMAND = OPEN_FILES + " 2> /dev/null\nexec \"$@\"\n";
 
   /// The line that ends the wait.
   static final String GO = "go\n";
@@ -96,8 +96,8 @@ final class StartScript {
   record Files(Path orders, Path status, Path options, Path filter) {}
 
   /// The command that joins cgroups, waits, and then follows the file `orders`.
-  static List<String> waiting(Path shell, List<Path> joins, Path orders) {
-    List<String> words = begin(shell, JOIN + WAIT, "sandbox", joins);
+  static List<String> waitingCommand(Path shell, List<Path> cgroupJoinFiles, Path orders) {
+    List<String> words = begin(shell, JOIN + WAIT, "sandbox", cgroupJoinFiles);
     words.add(orders.toString());
     return words;
   }
@@ -144,10 +144,10 @@ final class StartScript {
 
   private static String processLimits(SandboxRequest request) {
     SandboxLimits limits = request.limits();
-    long blocks = (request.fileBytes() + FILE_SPARE_BYTES) / BLOCK_BYTES;
+    long blocks = (request.maxFileBytes() + FILE_SPARE_BYTES) / BLOCK_BYTES;
     double cpuMillis = limits.timeMillis() * Math.max(1, limits.cores());
     long seconds = TimeUnit.MILLISECONDS.toSeconds((long) cpuMillis) + SPARE_SECONDS;
-    boolean step = request.image().filter(image -> !image.hasUsualFolders()).isPresent();
+    boolean step = request.image().filter(image -> !image.usesDefaultLayout()).isPresent();
     return "{ %s; ulimit -f %s; ulimit -t %s; } 2> /dev/null"
         .formatted(step ? OPEN_FILES_OF_STEPS : OPEN_FILES, blocks, seconds);
   }
@@ -160,11 +160,11 @@ final class StartScript {
 
   /// Returns the line that tells `init.sh`, the first process of a reusable sandbox, to run one
   /// program.
-  static String run(SandboxRequest request, Optional<CommandWrapper> wrapper) {
+  static String reusableRunCommand(SandboxRequest request, Optional<CommandWrapper> wrapper) {
     String prologue = export(BwrapOptions.environment(request));
     List<String> command = request.command();
     if (request.image().filter(image -> image.supervisor().isEmpty()).isPresent()) {
-      prologue = ImageStart.UNSET + "; " + export(request.environment());
+      prologue = ImageStart.RESET_ENVIRONMENT_SCRIPT + "; " + export(request.environment());
     } else if (request.image().isPresent()) {
       command = ImageStart.supervised(request);
     }
@@ -188,23 +188,24 @@ final class StartScript {
   }
 
   /// Wraps `command` so that it is executed only once the sandbox is fully set up.
-  static List<String> gated(Path shell, List<String> command) {
+  static List<String> afterSandboxSetup(Path shell, List<String> command) {
     List<String> words = new ArrayList<>(List.of(shell.toString(), "-c", GATE, "sandbox"));
     words.addAll(command);
     return words;
   }
 
   /// The command that joins `cgroup` and then executes `command`, without a sandbox.
-  static List<String> plain(Path shell, Cgroup cgroup, List<String> command) {
-    List<String> words = begin(shell, JOIN + BECOME, "program", cgroup.joins());
+  static List<String> unsandboxedCommand(Path shell, Cgroup cgroup, List<String> command) {
+    List<String> words = begin(shell, JOIN + EXEC_COMMAND, "program", cgroup.procsFiles());
     words.addAll(command);
     return words;
   }
 
-  private static List<String> begin(Path shell, String script, String name, List<Path> joins) {
+  private static List<String> begin(
+      Path shell, String script, String name, List<Path> cgroupJoinFiles) {
     List<String> words = new ArrayList<>(List.of(shell.toString(), "-c", script, name));
-    words.add(Integer.toString(joins.size()));
-    joins.forEach(file -> words.add(file.toString()));
+    words.add(Integer.toString(cgroupJoinFiles.size()));
+    cgroupJoinFiles.forEach(file -> words.add(file.toString()));
     return words;
   }
 

@@ -49,7 +49,7 @@ final class SupervisedProcess implements RunningProgram {
 
   /// The resources that make up an attempt.
   ///
-  /// @param ran reports, after the attempt has ended, whether the program was executed
+  /// @param programStarted reports, after the attempt has ended, whether the program was executed
   /// @param killGroup kills processes that the cgroup doesn't cover
   /// @param cleanUp releases everything that was created for the attempt
   /// @param scratch present if the program's `/tmp` is on disk
@@ -57,7 +57,7 @@ final class SupervisedProcess implements RunningProgram {
       Process process,
       Cgroup cgroup,
       SandboxLimits limits,
-      BooleanSupplier ran,
+      BooleanSupplier programStarted,
       Runnable killGroup,
       Runnable cleanUp,
       Optional<DiskScratch.Folder> scratch) {}
@@ -119,7 +119,7 @@ final class SupervisedProcess implements RunningProgram {
         checkLimits();
       }
       killRemainingProcesses();
-      end.complete(over());
+      end.complete(collectOutcome());
     } catch (InterruptedException | RuntimeException e) {
       LOG.error("event=sandbox-watch-failed", e);
       kill();
@@ -128,7 +128,7 @@ final class SupervisedProcess implements RunningProgram {
   }
 
   /// Returns the time until the next limit check. The wait is never longer than the configured time
-  /// limit, because `restartTime` may start that limit again during the wait.
+  /// limit, because `restartTimeLimit` may start that limit again during the wait.
   private synchronized long nanosUntilCheck() {
     long leftNanos =
         Math.min(
@@ -169,11 +169,11 @@ final class SupervisedProcess implements RunningProgram {
       LockSupport.parkNanos(pauseNanos);
       pauseNanos = Math.min(2 * pauseNanos, LAST_SWEEP_NANOS);
     }
-    LOG.error("event=sandbox-processes-stay group={}", parts.cgroup().joins());
+    LOG.error("event=sandbox-processes-stay group={}", parts.cgroup().procsFiles());
   }
 
-  private SandboxEnd over() {
-    boolean ran = parts.ran().getAsBoolean();
+  private SandboxEnd collectOutcome() {
+    boolean ran = parts.programStarted().getAsBoolean();
     String startupError = ran ? "" : stderr.head();
     boolean outOfMemory = parts.cgroup().ranOutOfMemory();
     reachedProcessLimit = parts.cgroup().reachedProcessLimit();
@@ -185,7 +185,7 @@ final class SupervisedProcess implements RunningProgram {
     }
     removeGroup();
     int status = parts.process().exitValue();
-    return ExitClassifier.end(
+    return ExitClassifier.classify(
         new ExitClassifier.Observation(status, ran, cause(), outOfMemory, startupError),
         parts.limits());
   }
@@ -197,7 +197,7 @@ final class SupervisedProcess implements RunningProgram {
       }
       LockSupport.parkNanos(FIRST_SWEEP_NANOS);
     }
-    LOG.error("event=control-group-stays group={}", parts.cgroup().joins());
+    LOG.error("event=control-group-stays group={}", parts.cgroup().procsFiles());
   }
 
   private synchronized Cause cause() {
@@ -320,12 +320,12 @@ final class SupervisedProcess implements RunningProgram {
   }
 
   @Override
-  public boolean restartTime() {
-    return restartTime(parts.limits().timeMillis());
+  public boolean restartTimeLimit() {
+    return restartTimeLimit(parts.limits().timeMillis());
   }
 
-  /// Restarts the time limit like [#restartTime()], but with a new limit of `millis`.
-  synchronized boolean restartTime(long millis) {
+  /// Restarts the time limit like [#restartTimeLimit()], but with a new limit of `millis`.
+  synchronized boolean restartTimeLimit(long millis) {
     limitMillis = millis;
     usedNanos = 0;
     resumedNanos = clock.nanoTime();

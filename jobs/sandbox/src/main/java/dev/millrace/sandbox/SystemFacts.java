@@ -23,17 +23,17 @@ final class SystemFacts implements MachineFacts {
   }
 
   @Override
-  public boolean root() {
+  public boolean runsAsRoot() {
     return ProcessUser.isRoot();
   }
 
   @Override
-  public int user() {
+  public int userId() {
     return ProcessUser.id().orElse(NO_USER); // not Linux, so there is no sandbox
   }
 
   @Override
-  public long process() {
+  public long processId() {
     return ProcessHandle.current().pid();
   }
 
@@ -60,12 +60,12 @@ final class SystemFacts implements MachineFacts {
   }
 
   @Override
-  public String groups() {
+  public String cgroupMembership() {
     return text(Path.of("/proc/self/cgroup"));
   }
 
   @Override
-  public String groups(long process) {
+  public String cgroupMembership(long process) {
     return CgroupFiles.read(Path.of("/proc/" + process + "/cgroup"));
   }
 
@@ -79,7 +79,7 @@ final class SystemFacts implements MachineFacts {
   }
 
   @Override
-  public Optional<String> setting(String name) {
+  public Optional<String> kernelSetting(String name) {
     try {
       return Optional.of(Files.readString(Path.of("/proc/sys").resolve(name)).strip());
     } catch (IOException e) {
@@ -88,7 +88,7 @@ final class SystemFacts implements MachineFacts {
   }
 
   @Override
-  public boolean systemd() {
+  public boolean usesSystemd() {
     return Files.isDirectory(Path.of("/run/systemd/system"));
   }
 

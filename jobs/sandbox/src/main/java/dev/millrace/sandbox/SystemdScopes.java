@@ -45,7 +45,7 @@ final class SystemdScopes implements Scopes {
 
   @Override
   public Response requestScope(Path group, Path folder) {
-    ScopePlan plan = ScopePlan.of(facts.user(), group);
+    ScopePlan plan = ScopePlan.of(facts.userId(), group);
     if (plan == ScopePlan.NONE) {
       return new Response.Refused("it belongs to a service whose unit has no Delegate=yes");
     }
@@ -55,10 +55,10 @@ final class SystemdScopes implements Scopes {
       return new Response.Refused(
           "busctl is not installed, and it is needed to ask systemd for another group");
     }
-    long process = plan == ScopePlan.USER_MOVED ? facts.process() : startPlaceholder(shell.get());
+    long process = plan == ScopePlan.USER_MOVED ? facts.processId() : startPlaceholder(shell.get());
     String unit = name + "-" + process + ".scope";
     List<String> words =
-        ScopeCall.words(
+        ScopeCall.commandLine(
             busctl.get(),
             plan,
             unit,
@@ -70,7 +70,7 @@ final class SystemdScopes implements Scopes {
       return new Response.Refused("systemd gave no other group: " + error);
     }
     for (int i = 0; i < MAX_POLLS; i++) {
-      String groups = facts.groups(process);
+      String groups = facts.cgroupMembership(process);
       if (groups.contains("/" + unit)) {
         LOG.info("event=scope-given unit={} plan={}", unit, plan);
         return new Response.Granted(process, groups);
@@ -96,7 +96,7 @@ final class SystemdScopes implements Scopes {
       Optional.ofNullable(facts.environment().get(variable))
           .ifPresent(value -> environment.put(variable, value));
     }
-    environment.putIfAbsent(RUNTIME_FOLDER, "/run/user/" + facts.user());
+    environment.putIfAbsent(RUNTIME_FOLDER, "/run/user/" + facts.userId());
     return environment;
   }
 

@@ -48,15 +48,15 @@ final class Termination {
   static void stopAll(Supplier<List<ProcessStat>> members) {
     Set<Long> signalled = new HashSet<>();
     CgroupFiles.awaitCondition(() -> {
-      boolean settled = true;
+      boolean allStopped = true;
       for (ProcessStat member : members.get()) {
-        boolean fresh = signalled.add(member.id());
-        if (fresh) {
+        boolean isNew = signalled.add(member.id());
+        if (isNew) {
           Libc.signal(member.id(), Libc.SIGSTOP);
         }
-        settled &= !fresh && member.state() != 'R';
+        allStopped &= !isNew && member.state() != 'R';
       }
-      return settled;
+      return allStopped;
     });
   }
 

@@ -26,15 +26,15 @@ final class UnsandboxedStarter {
 
   private SupervisedProcess start(
       SandboxRequest request, String name, Cgroup cgroup, CleanupSteps cleanup) throws IOException {
-    Path scratch = resources.ofAttempt(name, "");
+    Path scratch = resources.attemptFile(name, "");
     cleanup.add(() -> Folders.remove(scratch));
     Files.createDirectories(scratch.resolve("out"));
     for (ReadOnlyFile file : request.files()) {
       ExposedFiles.requireFileIdentity(file.host(), file.folder());
       Path link = scratch.resolve(file.inside().substring(1));
-      Path above = link.getParent();
-      if (above != null) {
-        Files.createDirectories(above);
+      Path parent = link.getParent();
+      if (parent != null) {
+        Files.createDirectories(parent);
       }
       Files.createSymbolicLink(link, file.host());
     }
@@ -44,11 +44,11 @@ final class UnsandboxedStarter {
     RealPaths paths = new RealPaths(request, scratch, scratch, cleanup);
     command.addAll(paths.command());
     cgroup.limit(request.limits());
-    List<String> words = StartScript.plain(shell, cgroup, command);
+    List<String> words = StartScript.unsandboxedCommand(shell, cgroup, command);
     Map<String, String> environment = paths.environment();
-    resources.shown().ifPresent(shown -> PythonSite.relocate(environment, shown));
+    resources.exposedFiles().ifPresent(shown -> PythonSite.relocate(environment, shown));
     Process process = resources.starter().start(words, environment, scratch);
-    boolean ownSession = setsid.isPresent() && cgroup.joins().isEmpty();
+    boolean ownSession = setsid.isPresent() && cgroup.procsFiles().isEmpty();
     Runnable killGroup = ownSession ? () -> killSession(process.pid()) : () -> {};
     return resources.watch(
         new SupervisedProcess.Parts(

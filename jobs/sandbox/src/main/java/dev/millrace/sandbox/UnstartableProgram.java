@@ -13,10 +13,10 @@ final class UnstartableProgram implements RunningProgram {
 
   private final InputStream stderr;
 
-  /// @param why the error message, which appears on the program's standard error
-  UnstartableProgram(String why) {
+  /// @param reason the error message, which appears on the program's standard error
+  UnstartableProgram(String reason) {
     this.stderr =
-        new ByteArrayInputStream(("millrace: " + why + "\n").getBytes(StandardCharsets.UTF_8));
+        new ByteArrayInputStream(("millrace: " + reason + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
   @Override

@@ -66,8 +66,8 @@ final class WarmShells implements AutoCloseable {
   /// Returns a shell, and starts another one for the next attempt.
   Shell take() {
     Shell taken = poll();
-    fill();
-    return taken == null ? make() : taken;
+    startRefill();
+    return taken == null ? startShell() : taken;
   }
 
   private synchronized @Nullable Shell poll() {
@@ -79,43 +79,46 @@ final class WarmShells implements AutoCloseable {
     return shell;
   }
 
-  private Shell make() {
+  private Shell startShell() {
     return resources.prepare((name, cgroup, cleanup) -> {
       StartScript.Files files =
           new StartScript.Files(
-              resources.ofAttempt(name, ".sh"),
-              resources.ofAttempt(name, ".status"),
-              resources.ofAttempt(name, ".options"),
-              resources.filter());
+              resources.attemptFile(name, ".sh"),
+              resources.attemptFile(name, ".status"),
+              resources.attemptFile(name, ".options"),
+              resources.seccompFilterFile());
       cleanup.deleteLater(files.orders());
       cleanup.deleteLater(files.status());
       cleanup.deleteLater(files.options());
       Process process =
           resources
               .starter()
-              .start(StartScript.waiting(shell, cgroup.joins(), files.orders()), Map.of(), ROOT);
-      cleanup.add(() -> end(process));
+              .start(
+                  StartScript.waitingCommand(shell, cgroup.procsFiles(), files.orders()),
+                  Map.of(),
+                  ROOT);
+      cleanup.add(() -> kill(process));
       return new Shell(process, cgroup, files, cleanup);
     });
   }
 
-  private static void end(Process process) {
+  private static void kill(Process process) {
     process.destroyForcibly();
     // Wait for the shell to exit, because only then can its cgroup be removed.
     Waits.uninterrupted(process::waitFor);
   }
 
-  private synchronized void fill() {
+  private synchronized void startRefill() {
     if (!filling && !closed && ready.size() < maxWaiting) {
       filling = true;
-      Thread.ofVirtual().name("sandbox-warm").start(this::fillUp);
+      Thread.ofVirtual().name("sandbox-warm").start(this::refill);
     }
   }
 
-  private void fillUp() {
+  private void refill() {
     try {
       while (continueFilling()) {
-        add(make());
+        add(startShell());
       }
     } catch (RuntimeException e) {
       // The next attempt starts its own shell, and reports what is wrong.

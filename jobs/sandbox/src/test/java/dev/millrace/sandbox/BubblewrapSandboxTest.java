@@ -258,7 +258,7 @@ final class BubblewrapSandboxTest {
     try (RunningProgram running = sandbox.start(script("u=$(id -u); echo $u; sleep 1000"))) {
       assertThat(running.stdout().readNBytes(5)).asString().isEqualTo("1000\n");
       SystemFacts machine = new SystemFacts();
-      int user = machine.root() ? RunAs.UNPRIVILEGED_HOST_ID : machine.user();
+      int user = machine.runsAsRoot() ? RunAs.UNPRIVILEGED_HOST_ID : machine.userId();
       for (ProcessHandle process : ((SupervisedProcess) running).processes()) {
         assertThat(Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")))
             .contains("Uid:" + ("\t" + user).repeat(4))

@@ -59,8 +59,8 @@ final class CgroupsV2Test {
   private Facts facts() {
     return new Facts()
         .mounts("29 22 0:26 / " + tree + " rw - cgroup2 cgroup2 rw\n")
-        .groups("0::/app.slice/run-1.scope\n")
-        .systemd(true);
+        .cgroupMembership("0::/app.slice/run-1.scope\n")
+        .usesSystemd(true);
   }
 
   /// A fake systemd, which counts the requests.
@@ -90,7 +90,7 @@ final class CgroupsV2Test {
 
   /// The folder of an attempt, with the files that the kernel would create in it.
   private Cgroup attempt(CgroupFactory cgroupFactory) throws IOException {
-    Cgroup cgroup = cgroupFactory.make("a1");
+    Cgroup cgroup = cgroupFactory.create("a1");
     for (String file :
         List.of(
             "memory.max",
@@ -127,7 +127,7 @@ final class CgroupsV2Test {
   void aNodeThatAnotherOneHasMovedFinishesEmptyingTheirGroup() throws IOException {
     write(own.resolve("supervisor/cgroup.procs"), SELF + "\n");
     write(own.resolve("cgroup.procs"), (SELF + 1) + "\n");
-    open(facts().groups("0::/app.slice/run-1.scope/supervisor\n"));
+    open(facts().cgroupMembership("0::/app.slice/run-1.scope/supervisor\n"));
     assertThat(read(own.resolve("supervisor/cgroup.procs"))).startsWith(Long.toString(SELF + 1));
   }
 
@@ -140,7 +140,7 @@ final class CgroupsV2Test {
     assertThat(read(attempt().resolve("memory.oom.group"))).isEqualTo("1");
     assertThat(read(attempt().resolve("pids.max"))).isEqualTo("66");
     assertThat(read(attempt().resolve("cpu.max"))).isEqualTo("150000 100000");
-    assertThat(cgroup.joins()).containsExactly(attempt().resolve("cgroup.procs"));
+    assertThat(cgroup.procsFiles()).containsExactly(attempt().resolve("cgroup.procs"));
   }
 
   @Test
@@ -179,9 +179,11 @@ final class CgroupsV2Test {
   void aProcessThatSitsInTheLeafAlreadyTakesTheGroupAbove() throws IOException {
     write(own.resolve("cgroup.procs"), "");
     write(own.resolve("supervisor/cgroup.procs"), SELF + "\n1\n");
-    CgroupFactory cgroupFactory = open(facts().groups("0::/app.slice/run-1.scope/supervisor\n"));
+    CgroupFactory cgroupFactory =
+        open(facts().cgroupMembership("0::/app.slice/run-1.scope/supervisor\n"));
     assertThat(cgroupFactory.controllers()).contains(Controller.MEMORY);
-    assertThat(cgroupFactory.make("a1").joins()).containsExactly(attempt().resolve("cgroup.procs"));
+    assertThat(cgroupFactory.create("a1").procsFiles())
+        .containsExactly(attempt().resolve("cgroup.procs"));
     assertThat(read(own.resolve("supervisor/cgroup.procs"))).isEqualTo(SELF + "\n1\n");
   }
 
@@ -212,7 +214,7 @@ final class CgroupsV2Test {
         .doesNotContain(Controller.CPU);
     assertThat(read(scope.resolve("supervisor/cgroup.procs"))).isEqualTo("77");
     assertThat(read(scope.resolve("cgroup.subtree_control"))).isEqualTo("+memory +pids");
-    assertThat(cgroupFactory.make("a1").joins())
+    assertThat(cgroupFactory.create("a1").procsFiles())
         .containsExactly(scope.resolve(NAME).resolve("a1/cgroup.procs"));
     assertThat(read(own.resolve("cgroup.subtree_control"))).isEmpty();
     assertThat(read(own.resolve("supervisor/cgroup.procs"))).isEmpty();
@@ -224,7 +226,7 @@ final class CgroupsV2Test {
     Files.setAttribute(own, "user:delegate", new byte[] {'1'});
     open(facts());
     assertThat(scopes.asked).isZero();
-    open(facts().systemd(false));
+    open(facts().usesSystemd(false));
     assertThat(scopes.asked).isZero();
     Files.setAttribute(own, "user:delegate", new byte[] {'0'});
     open(facts());
@@ -244,7 +246,7 @@ final class CgroupsV2Test {
     folder(tree, "cpu memory pids");
     Files.delete(tree.resolve("cgroup.type"));
     write(tree.resolve("cgroup.procs"), SELF + "\n1\n2\n");
-    CgroupFactory cgroupFactory = open(facts().groups("0::/\n").systemd(false));
+    CgroupFactory cgroupFactory = open(facts().cgroupMembership("0::/\n").usesSystemd(false));
     assertThat(cgroupFactory.controllers()).contains(Controller.MEMORY);
     assertThat(tree.resolve("supervisor")).doesNotExist();
   }
@@ -265,9 +267,9 @@ final class CgroupsV2Test {
   void withoutAnyTreeNothingIsLimited() throws IOException {
     CgroupFactory none = open(facts().mounts(""));
     assertThat(none.detail()).isEqualTo("no cgroups are mounted");
-    Cgroup cgroup = none.make("a1");
+    Cgroup cgroup = none.create("a1");
     cgroup.limit(Sandboxes.LIMITS);
-    assertThat(cgroup.joins()).isEmpty();
+    assertThat(cgroup.procsFiles()).isEmpty();
     assertThat(cgroup.remove()).isTrue();
   }
 }

@@ -10,7 +10,7 @@ final class ExitClassifierTest {
   private static final SandboxLimits LIMITS = Sandboxes.LIMITS;
 
   private static SandboxEnd end(int status, boolean ran, Cause cause, boolean oom, String said) {
-    return ExitClassifier.end(new Observation(status, ran, cause, oom, said), LIMITS);
+    return ExitClassifier.classify(new Observation(status, ran, cause, oom, said), LIMITS);
   }
 
   @Test

@@ -43,11 +43,11 @@ final class ExposedFilesTest {
   void whatAllCanReadIsShownWhereItIs() throws IOException {
     for (String mode : new String[] {"rw-r--r--", "rwxr-xr-x", "r-----r--"}) {
       Path file = file("open" + mode, mode);
-      assertThat(shown.show(file, false)).as(mode).isEqualTo(file);
+      assertThat(shown.expose(file, false)).as(mode).isEqualTo(file);
     }
     for (String mode : new String[] {"rw-r-----", "rwxr--r--", "rwx--x--x"}) {
       Path file = file("shut" + mode, mode);
-      assertThat(shown.show(file, false)).as(mode).isNotEqualTo(file);
+      assertThat(shown.expose(file, false)).as(mode).isNotEqualTo(file);
     }
     Path deep = temp.resolve("private");
     Files.createDirectory(
@@ -55,29 +55,29 @@ final class ExposedFilesTest {
     Path inside = deep.resolve("file");
     Files.writeString(inside, "x");
     Files.setPosixFilePermissions(inside, PosixFilePermissions.fromString("rw-r--r--"));
-    assertThat(shown.show(inside, false)).isNotEqualTo(inside);
+    assertThat(shown.expose(inside, false)).isNotEqualTo(inside);
   }
 
   @Test
   void aCopyIsForTheSandboxsGroupOnly() throws IOException {
-    Path copy = shown.show(file("tool", "rwx------"), false);
+    Path copy = shown.expose(file("tool", "rwx------"), false);
     assertThat(Files.readString(copy)).isEqualTo("tool");
     assertThat(Files.getAttribute(copy, "unix:gid")).isEqualTo(RunAs.UNPRIVILEGED_HOST_ID);
     assertThat(Files.getPosixFilePermissions(copy))
         .isEqualTo(PosixFilePermissions.fromString("r-xr-x---"));
     assertThat(Files.getPosixFilePermissions(shown.folder()))
         .isEqualTo(PosixFilePermissions.fromString("rwx--x---"));
-    assertThat(Files.getPosixFilePermissions(shown.show(file("data", "rw-------"), false)))
+    assertThat(Files.getPosixFilePermissions(shown.expose(file("data", "rw-------"), false)))
         .doesNotContain(PosixFilePermission.OWNER_EXECUTE, PosixFilePermission.GROUP_EXECUTE);
   }
 
   @Test
   void aFileIsCopiedOnceUntilItChanges() throws IOException {
     Path file = file("tool", "rwx------");
-    Path copy = shown.show(file, false);
-    assertThat(shown.show(file, false)).isEqualTo(copy);
+    Path copy = shown.expose(file, false);
+    assertThat(shown.expose(file, false)).isEqualTo(copy);
     Files.writeString(file, "other");
-    Path other = shown.show(file, false);
+    Path other = shown.expose(file, false);
     assertThat(other).isNotEqualTo(copy);
     assertThat(Files.readString(other)).isEqualTo("other");
     assertThat(Files.readString(copy)).isEqualTo("tool");
@@ -87,7 +87,7 @@ final class ExposedFilesTest {
   void copiesThatNoOneUsesAreBounded() throws IOException {
     List<Path> copies = new ArrayList<>();
     for (int i = 0; i < ExposedFiles.MAX_IDLE + 3; i++) {
-      copies.add(shown.show(file("tool" + i, "rwx------"), false));
+      copies.add(shown.expose(file("tool" + i, "rwx------"), false));
     }
     assertThat(copies).allMatch(Files::exists);
     Path used = copies.getFirst();
@@ -104,8 +104,8 @@ final class ExposedFilesTest {
   @Test
   void anUnusedCopyGoesWithItsOriginal() throws IOException {
     Path original = file("tool", "rwx------");
-    Path copy = shown.show(original, false);
-    Path other = shown.show(file("other", "rwx------"), false);
+    Path copy = shown.expose(original, false);
+    Path other = shown.expose(file("other", "rwx------"), false);
     shown.release(other);
     Files.delete(original);
     shown.removeOrphans();

@@ -18,9 +18,9 @@ final class Facts implements MachineFacts {
   private String architecture = real.architecture();
   private String mounts = real.mounts();
   private Optional<String> groups = Optional.empty();
-  private boolean systemd = real.systemd();
+  private boolean systemd = real.usesSystemd();
   private List<Path> publicFolders = real.publicFolders();
-  private int user = real.user();
+  private int user = real.userId();
   private int landlockAbi = real.maxLandlockAbi();
   private final Map<String, String> environment = new HashMap<>(real.environment());
 
@@ -34,7 +34,7 @@ final class Facts implements MachineFacts {
     return this;
   }
 
-  Facts setting(String name, String value) {
+  Facts kernelSetting(String name, String value) {
     settings.put(name, value);
     return this;
   }
@@ -51,7 +51,7 @@ final class Facts implements MachineFacts {
     return landlockAbi;
   }
 
-  Facts user(int value) {
+  Facts userId(int value) {
     user = value;
     return this;
   }
@@ -76,12 +76,12 @@ final class Facts implements MachineFacts {
     return this;
   }
 
-  Facts groups(String text) {
+  Facts cgroupMembership(String text) {
     groups = Optional.of(text);
     return this;
   }
 
-  Facts systemd(boolean value) {
+  Facts usesSystemd(boolean value) {
     systemd = value;
     return this;
   }
@@ -97,25 +97,25 @@ final class Facts implements MachineFacts {
   }
 
   @Override
-  public boolean root() {
-    return real.root();
+  public boolean runsAsRoot() {
+    return real.runsAsRoot();
   }
 
   @Override
-  public int user() {
+  public int userId() {
     return user;
   }
 
   @Override
-  public long process() {
-    return real.process();
+  public long processId() {
+    return real.processId();
   }
 
   @Override
-  public String groups(long process) {
+  public String cgroupMembership(long process) {
     return groups
         .map(text -> text.replace("PID", Long.toString(process)))
-        .orElseGet(() -> real.groups(process));
+        .orElseGet(() -> real.cgroupMembership(process));
   }
 
   @Override
@@ -134,17 +134,17 @@ final class Facts implements MachineFacts {
   }
 
   @Override
-  public String groups() {
-    return groups.orElseGet(real::groups);
+  public String cgroupMembership() {
+    return groups.orElseGet(real::cgroupMembership);
   }
 
   @Override
-  public Optional<String> setting(String name) {
-    return Optional.ofNullable(settings.get(name)).or(() -> real.setting(name));
+  public Optional<String> kernelSetting(String name) {
+    return Optional.ofNullable(settings.get(name)).or(() -> real.kernelSetting(name));
   }
 
   @Override
-  public boolean systemd() {
+  public boolean usesSystemd() {
     return systemd;
   }
 

@@ -32,7 +32,7 @@ final class ForeignBinaryTest {
 
   @Test
   void programsOfThisMachineAndScriptsAreNot() throws IOException {
-    Architecture here = Architecture.named(System.getProperty("os.arch")).orElseThrow();
+    Architecture here = Architecture.fromJavaName(System.getProperty("os.arch")).orElseThrow();
     for (String name : new String[] {"/usr/bin/true", "/usr/bin/env", "/usr/bin/perl"}) {
       assertThat(ForeignBinary.platform(Path.of(name), here)).isEmpty();
     }

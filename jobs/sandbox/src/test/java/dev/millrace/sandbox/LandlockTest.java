@@ -28,13 +28,13 @@ final class LandlockTest {
   @TempDir Path temp;
 
   private Path owned(Path file) throws IOException {
-    return new SystemFacts().root() ? Files.setAttribute(file, "unix:uid", USER) : file;
+    return new SystemFacts().runsAsRoot() ? Files.setAttribute(file, "unix:uid", USER) : file;
   }
 
   private Process startNode(int abi, String... command) throws IOException {
     Files.setPosixFilePermissions(owned(temp), PosixFilePermissions.fromString("rwxr-xr-x"));
     List<String> become =
-        new SystemFacts().root()
+        new SystemFacts().runsAsRoot()
             ? List.of("setpriv", "--reuid=" + USER, "--regid=" + USER, "--clear-groups")
             : List.of();
     return new ChildJvm(temp)

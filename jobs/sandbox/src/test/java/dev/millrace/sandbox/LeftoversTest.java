@@ -51,7 +51,7 @@ final class LeftoversTest {
       Files.readAllLines(noted).forEach(group -> everMade.add(Path.of(group)));
     }
     return everMade.stream()
-        .filter(group -> group.endsWith(SandboxResources.groupsName(folder)) && Files.exists(group))
+        .filter(group -> group.endsWith(SandboxResources.cgroupName(folder)) && Files.exists(group))
         .collect(Collectors.toSet());
   }
 
@@ -165,7 +165,7 @@ final class LeftoversTest {
             sandbox.start(Runs.script("echo kept > /tmp/x; printf .; cat - /tmp/x"))) {
       assertThat(running.stdout().read()).isEqualTo('.');
       try (BubblewrapSandbox next = Sandboxes.of(other, Clock.system())) {
-        next.removeRemains();
+        next.removeLeftovers();
         assertThat(Runs.run(next, "true").out()).isEmpty();
       }
       running.stdin().close();
@@ -180,7 +180,7 @@ final class LeftoversTest {
     List<ProcessHandle> processes = killedNode("pause", folder);
     assertThat(groups(folder)).isNotEmpty();
     try (BubblewrapSandbox next = Sandboxes.of(folder, Clock.system())) {
-      next.removeRemains();
+      next.removeLeftovers();
       processes.forEach(process -> process.onExit().join());
       assertThat(Runs.run(next, "echo hi").out()).isEqualTo("hi\n");
     }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /// root.
 final class MachineGroups implements AutoCloseable {
   private final SystemFacts real = new SystemFacts();
-  private final CgroupMounts mounts = CgroupMounts.parse(real.mounts(), real.groups());
+  private final CgroupMounts mounts = CgroupMounts.parse(real.mounts(), real.cgroupMembership());
   private final List<Path> made = new ArrayList<>();
 
   int version() {
@@ -31,7 +31,7 @@ final class MachineGroups implements AutoCloseable {
     }
     Path part = newPart();
     Files.writeString(part.resolveSibling("cgroup.subtree_control"), "-" + controller);
-    return new Facts().systemd(false).groups("0::/" + root().relativize(part));
+    return new Facts().usesSystemd(false).cgroupMembership("0::/" + root().relativize(part));
   }
 
   /// Gives groups to a user, as the remedies of `doctor` do.
@@ -65,8 +65,8 @@ final class MachineGroups implements AutoCloseable {
   }
 
   private Path newPart() throws IOException {
-    String name = "millrace-test-" + real.process();
-    var _ = CgroupsV2.open(root(), name, real.process());
+    String name = "millrace-test-" + real.processId();
+    var _ = CgroupsV2.open(root(), name, real.processId());
     made.add(root().resolve(name));
     return Files.createDirectory(made.getLast().resolve("part"));
   }

@@ -30,7 +30,7 @@ final class MemoryGroups implements CgroupFactory {
   }
 
   @Override
-  public Group make(String name) {
+  public Group create(String name) {
     Group group = new Group(name);
     Check.that(groups.putIfAbsent(name, group) == null, "group %s twice", name);
     return group;
@@ -107,7 +107,7 @@ final class MemoryGroups implements CgroupFactory {
     }
 
     @Override
-    public List<Path> joins() {
+    public List<Path> procsFiles() {
       return List.of();
     }
 

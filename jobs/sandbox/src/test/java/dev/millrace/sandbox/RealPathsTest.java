@@ -19,8 +19,8 @@ final class RealPathsTest {
   })
   void anyMentionOfAFolderOfTheRunIsNoticed(String command, boolean noticed) {
     SandboxRequest request =
-        Runs.script(command).with(List.of(new ReadOnlyFolder(Path.of("/views/1"), "/with")));
+        Runs.script(command).withFolders(List.of(new ReadOnlyFolder(Path.of("/views/1"), "/with")));
 
-    assertThat(RealPaths.affects(request)).isEqualTo(noticed);
+    assertThat(RealPaths.mentionsFixedFolder(request)).isEqualTo(noticed);
   }
 }

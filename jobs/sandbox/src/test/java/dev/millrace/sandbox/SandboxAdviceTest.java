@@ -21,33 +21,36 @@ final class SandboxAdviceTest {
 
   @Test
   void theSettingThatForbidsIsNamed() {
-    assertThat(SandboxAdvice.namespaces("x", new Facts().setting("user/max_user_namespaces", "0")))
+    assertThat(
+            SandboxAdvice.forSetupFailure(
+                "x", new Facts().kernelSetting("user/max_user_namespaces", "0")))
         .contains("sysctl -w user.max_user_namespaces=10000");
     assertThat(
-            SandboxAdvice.namespaces(
-                "x", new Facts().setting("kernel/unprivileged_userns_clone", "0")))
+            SandboxAdvice.forSetupFailure(
+                "x", new Facts().kernelSetting("kernel/unprivileged_userns_clone", "0")))
         .contains("sysctl -w kernel.unprivileged_userns_clone=1");
     assertThat(
-            SandboxAdvice.namespaces(
-                UID_MAP, new Facts().setting("kernel/apparmor_restrict_unprivileged_userns", "1")))
+            SandboxAdvice.forSetupFailure(
+                UID_MAP,
+                new Facts().kernelSetting("kernel/apparmor_restrict_unprivileged_userns", "1")))
         .contains("/etc/apparmor.d/bwrap", "  userns,\\n", "apparmor_parser -r");
   }
 
   @Test
   void otherwiseTheComplaintTells() {
-    assertThat(SandboxAdvice.namespaces(UID_MAP, new Facts())).contains("container");
+    assertThat(SandboxAdvice.forSetupFailure(UID_MAP, new Facts())).contains("container");
     assertThat(
-            SandboxAdvice.namespaces(
+            SandboxAdvice.forSetupFailure(
                 "bwrap: Creating new namespace failed: nesting depth exceeded (ENOSPC)",
                 new Facts()))
         .contains("max_user_namespaces");
     assertThat(
-            SandboxAdvice.namespaces(
+            SandboxAdvice.forSetupFailure(
                 "bwrap: No permissions to create new namespace, likely", new Facts()))
         .contains("forbids user namespaces");
-    assertThat(SandboxAdvice.namespaces("bwrap: Unknown option --disable-userns", new Facts()))
+    assertThat(SandboxAdvice.forSetupFailure("bwrap: Unknown option --disable-userns", new Facts()))
         .contains("0.8.0 or later");
-    assertThat(SandboxAdvice.namespaces("bwrap: odd", new Facts()))
+    assertThat(SandboxAdvice.forSetupFailure("bwrap: odd", new Facts()))
         .isEqualTo(SandboxAdvice.UPDATE_OR_REPORT);
   }
 }

@@ -13,7 +13,7 @@ final class ScopeCallTest {
 
   private static String words(ScopePlan plan, String group, Map<String, String> limits) {
     List<String> words =
-        ScopeCall.words(
+        ScopeCall.commandLine(
             BUSCTL,
             plan,
             "millrace-x-7.scope",

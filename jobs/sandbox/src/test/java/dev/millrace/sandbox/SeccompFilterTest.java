@@ -58,13 +58,13 @@ final class SeccompFilterTest {
 
   private static int verdict(Architecture architecture, int number, long... arguments) {
     return verdict(
-        SeccompFilter.bytes(architecture), architecture.auditNumber(), number, arguments);
+        SeccompFilter.compileDenyList(architecture), architecture.auditNumber(), number, arguments);
   }
 
   @ParameterizedTest
   @EnumSource(Architecture.class)
   void theKernelTakesItsShape(Architecture architecture) {
-    byte[] program = SeccompFilter.bytes(architecture);
+    byte[] program = SeccompFilter.compileDenyList(architecture);
     assertThat(program.length % SeccompFilter.INSTRUCTION_BYTES).isZero();
     assertThat(program.length / SeccompFilter.INSTRUCTION_BYTES).isBetween(50, MOST_INSTRUCTIONS);
   }
@@ -96,7 +96,7 @@ final class SeccompFilterTest {
   @ParameterizedTest
   @EnumSource(Architecture.class)
   void callsOfAnotherArchitectureEndTheProcess(Architecture architecture) {
-    byte[] program = SeccompFilter.bytes(architecture);
+    byte[] program = SeccompFilter.compileDenyList(architecture);
     int i386 = 0x4000_0003;
     assertThat(verdict(program, i386, 1)).isEqualTo(SeccompFilter.KILL_PROCESS);
     for (Architecture other : Architecture.values()) {

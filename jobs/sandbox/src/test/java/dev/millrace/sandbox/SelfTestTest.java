@@ -54,7 +54,7 @@ final class SelfTestTest {
     try (BubblewrapSandbox sandbox = sandbox(new Facts(), Facts.UNCHANGED)) {
       SandboxReport report = sandbox.report();
       assertThat(missing(report)).isEmpty();
-      assertThat(report.notLimited()).isEmpty();
+      assertThat(report.unenforcedLimits()).isEmpty();
       assertThat(report).matches(SandboxReport::complete, "complete");
       assertThat(report.properties())
           .extracting(Property::name)
@@ -248,7 +248,7 @@ final class SelfTestTest {
     Facts facts =
         new Facts()
             .with("bwrap", forbidden)
-            .setting("kernel/apparmor_restrict_unprivileged_userns", "1");
+            .kernelSetting("kernel/apparmor_restrict_unprivileged_userns", "1");
     try (BubblewrapSandbox sandbox = sandbox(facts, Facts.UNCHANGED)) {
       assertThat(sandbox.report().level()).isEqualTo(SandboxLevel.RESTRICTED);
       assertThat(property(sandbox.report(), IsolationProperty.NAMESPACES).remedy())
@@ -266,7 +266,7 @@ final class SelfTestTest {
       assertThat(processor.needed()).isFalse();
       assertLacking(processor, "cpu", groups.version());
       assertThat(report).matches(SandboxReport::complete, "complete");
-      assertThat(report.notLimited()).containsExactly("processors");
+      assertThat(report.unenforcedLimits()).containsExactly("processors");
       assertThat(Runs.run(sandbox, "echo hi").out()).isEqualTo("hi\n");
     }
   }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class SupervisedProcessTest {
   private final MemoryGroups groups = new MemoryGroups();
-  private final MemoryGroups.Group group = groups.make("a1");
+  private final MemoryGroups.Group group = groups.create("a1");
   private final AtomicLong nowMillis = new AtomicLong();
   private final Semaphore looks = new Semaphore(0);
   private final Clock clock =
@@ -86,14 +86,14 @@ final class SupervisedProcessTest {
   @Test
   void theTimeLimitCanBeginAgainUntilItIsReached() throws InterruptedException {
     for (int i = 0; i < 3; i++) {
-      assertThat(supervised.restartTime()).isTrue();
+      assertThat(supervised.restartTimeLimit()).isTrue();
       nowMillis.addAndGet(LIMITS.timeMillis() - 1);
       looks.drainPermits();
       looks.acquire();
     }
     nowMillis.incrementAndGet();
     assertThat(supervised.await()).isInstanceOf(SandboxEnd.OutOfTime.class);
-    assertThat(supervised.restartTime()).isFalse();
+    assertThat(supervised.restartTimeLimit()).isFalse();
   }
 
   @Test

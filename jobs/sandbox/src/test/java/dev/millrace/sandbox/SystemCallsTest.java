@@ -30,7 +30,7 @@ final class SystemCallsTest {
 
   @Test
   void theKernelSaysNo() {
-    Architecture here = Architecture.named(System.getProperty("os.arch")).orElseThrow();
+    Architecture here = Architecture.fromJavaName(System.getProperty("os.arch")).orElseThrow();
     TreeMap<String, Integer> expected = new TreeMap<>();
     for (DeniedCall call : DeniedCall.values()) {
       call.number(here).ifPresent(number -> expected.put(Integer.toString(number), EPERM));

@@ -42,7 +42,11 @@ final class SystemdScopesTest {
   void theScopeBeginsWithAProcessThatEndsWhenItIsGivenBack() throws IOException {
     Path asked = temp.resolve("asked");
     Path busctl = busctl("echo \"$*\" > " + asked);
-    Facts facts = new Facts().with("busctl", busctl).user(0).groups("0::/y/millrace-x-PID.scope\n");
+    Facts facts =
+        new Facts()
+            .with("busctl", busctl)
+            .userId(0)
+            .cgroupMembership("0::/y/millrace-x-PID.scope\n");
     long held;
     try (SystemdScopes scopes = scopes(facts)) {
       Scopes.Response.Granted granted = (Scopes.Response.Granted) ask(scopes, SERVICE);
@@ -63,9 +67,9 @@ final class SystemdScopesTest {
     Facts facts =
         new Facts()
             .with("busctl", busctl)
-            .user(1234)
+            .userId(1234)
             .environment("XDG_RUNTIME_DIR", null)
-            .groups("0::/y/millrace-x-PID.scope\n");
+            .cgroupMembership("0::/y/millrace-x-PID.scope\n");
     try (SystemdScopes scopes = scopes(facts)) {
       Scopes.Response.Granted granted =
           (Scopes.Response.Granted) ask(scopes, "/user.slice/user-1234.slice/session-1.scope");
@@ -76,7 +80,7 @@ final class SystemdScopesTest {
 
   @Test
   void whyThereIsNoneIsTold() throws IOException {
-    Facts facts = new Facts().with("busctl", busctl("echo 'Access denied' >&2; exit 1")).user(0);
+    Facts facts = new Facts().with("busctl", busctl("echo 'Access denied' >&2; exit 1")).userId(0);
     try (SystemdScopes scopes = scopes(facts)) {
       assertThat(ask(scopes, SERVICE))
           .isEqualTo(new Scopes.Response.Refused("systemd gave no other group: Access denied"));
@@ -87,7 +91,7 @@ final class SystemdScopesTest {
               new Scopes.Response.Refused(
                   "busctl is not installed, and it is needed to ask systemd for another group"));
     }
-    try (SystemdScopes scopes = scopes(facts.user(1234))) {
+    try (SystemdScopes scopes = scopes(facts.userId(1234))) {
       assertThat(ask(scopes, SERVICE))
           .isEqualTo(
               new Scopes.Response.Refused(

@@ -47,7 +47,7 @@ public record Answers(List<String> typed) {
       this.choices = choices;
     }
 
-    String word() {
+    String optionName() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
@@ -65,7 +65,7 @@ public record Answers(List<String> typed) {
   public Optional<String> answerFor(Question question, String label) {
     return typed.reversed().stream()
         .map(FORM::matcher)
-        .filter(answer -> answer.matches() && answer.group("name").equals(question.word()))
+        .filter(answer -> answer.matches() && answer.group("name").equals(question.optionName()))
         .filter(answer ->
             answer.group("file") == null
                 || new KeyPattern("**/" + answer.group("file")).matches("/" + label))
@@ -78,13 +78,15 @@ public record Answers(List<String> typed) {
     String name = parts.matches() ? parts.group("name") : "";
     Question question =
         Stream.of(Question.values())
-            .filter(one -> one.word().equals(name))
+            .filter(one -> one.optionName().equals(name))
             .findFirst()
             .orElseThrow(() ->
                 invalid(
                     answer,
                     "NAME=VALUE, with one of the names "
-                        + Stream.of(Question.values()).map(Question::word).collect(joining(", "))));
+                        + Stream.of(Question.values())
+                            .map(Question::optionName)
+                            .collect(joining(", "))));
     String value = parts.group("value");
     if (!value.matches(question.pattern)
         || (question == Question.ENCODING && !Charset.isSupported(value))) {

@@ -119,11 +119,11 @@ final class HiddenFilename {
       return tokens.get(table - 2).value();
     }
     int next = keyword(table + 1).equals("as") ? table + 2 : table + 1;
-    boolean named =
+    boolean hasAlias =
         next < tokens.size()
             && tokens.get(next).kind() != Token.Kind.SYMBOL
             && !NON_ALIAS_KEYWORDS.contains(keyword(next));
-    return tokens.get(named ? next : table).value();
+    return tokens.get(hasAlias ? next : table).value();
   }
 
   private void rewriteBlock(Block block) {
@@ -159,17 +159,17 @@ final class HiddenFilename {
       insertions.put(tokens.get(star).end(), " EXCLUDE (" + columns + ") ");
       return;
     }
-    boolean listed = keyword(star + 2).equals("(");
+    boolean hasParentheses = keyword(star + 2).equals("(");
     int last = star + 2;
-    while (listed
+    while (hasParentheses
         ? !keyword(last).equals(")")
         : keyword(last + 1).equals(".") && last + 2 < tokens.size()) {
-      last += listed ? 1 : 2;
+      last += hasParentheses ? 1 : 2;
     }
     if (tokens.subList(star, last + 1).stream().anyMatch(it -> it.name().equals("filename"))) {
       return;
     }
-    if (listed) {
+    if (hasParentheses) {
       insertions.put(tokens.get(star + 2).end(), columns + ", ");
     } else {
       insertions.put(tokens.get(star + 2).start(), "(" + columns + ", ");

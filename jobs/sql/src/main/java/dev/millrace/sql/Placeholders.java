@@ -31,14 +31,14 @@ final class Placeholders {
     int position = 0;
     for (int i = 0; i < tokens.size(); i++) {
       Token mark = tokens.get(i);
-      boolean named =
+      boolean hasNameOrNumber =
           i + 1 < tokens.size()
               && tokens.get(i + 1).start() == mark.end()
               && tokens.get(i + 1).kind() == Token.Kind.WORD
               && (mark.is("$") || tokens.get(i + 1).value().matches("\\d+"));
-      if (mark.is("?") || (mark.is("$") && named)) {
-        Token last = named ? tokens.get(i + 1) : mark;
-        String name = named ? last.value() : Integer.toString(++position);
+      if (mark.is("?") || (mark.is("$") && hasNameOrNumber)) {
+        Token last = hasNameOrNumber ? tokens.get(i + 1) : mark;
+        String name = hasNameOrNumber ? last.value() : Integer.toString(++position);
         Parameter parameter = byName.get(name);
         if (parameter == null) {
           throw Parameter.invalid(name, "it has no value: give one for each placeholder");

@@ -53,41 +53,45 @@ public record Query(
   /// Recovers the query from the program of a job that [#request] created. Returns empty for any
   /// other program.
   public static Optional<Query> of(Program program) {
-    if (!(program instanceof Program.Instruction named) || !named.name().equals(Program.SQL)) {
+    if (!(program instanceof Program.Instruction instruction)
+        || !instruction.name().equals(Program.SQL)) {
       return Optional.empty();
     }
-    List<String> words = named.arguments();
-    List<String> sql = values(words, "--query=");
-    List<String> format = values(words, "--format=");
+    List<String> arguments = instruction.arguments();
+    List<String> sql = values(arguments, "--query=");
+    List<String> format = values(arguments, "--format=");
     if (sql.isEmpty() || format.isEmpty()) {
       return Optional.empty();
     }
     List<String> flags =
-        Stream.of(FIXED_CORES, SPREADSHEET).filter(flag -> words.contains("--" + flag)).toList();
+        Stream.of(FIXED_CORES, SPREADSHEET)
+            .filter(flag -> arguments.contains("--" + flag))
+            .toList();
     return ResultFormat.of(format.getFirst())
-        .map(known ->
+        .map(resultFormat ->
             new Query(
                 sql.getFirst(),
-                known,
-                new Answers(values(words, "--answer=")),
+                resultFormat,
+                new Answers(values(arguments, "--answer=")),
                 flags,
-                values(words, "--parameter=").stream().map(Parameter::parse).toList()))
+                values(arguments, "--parameter=").stream().map(Parameter::parse).toList()))
         .filter(query -> query.program().equals(program));
   }
 
-  private static List<String> values(List<String> words, String option) {
-    return words.stream()
+  private static List<String> values(List<String> arguments, String option) {
+    return arguments.stream()
         .filter(word -> word.startsWith(option))
         .map(word -> word.substring(option.length()))
         .toList();
   }
 
   public Program program() {
-    List<String> words = new ArrayList<>(List.of("--query=" + sql, "--format=" + format.word()));
-    answers.typed().forEach(answer -> words.add("--answer=" + answer));
-    parameters.forEach(parameter -> words.add("--parameter=" + parameter.toArgument()));
-    flags.forEach(flag -> words.add("--" + flag));
-    return new Program.Instruction(Program.SQL, words);
+    List<String> arguments =
+        new ArrayList<>(List.of("--query=" + sql, "--format=" + format.word()));
+    answers.typed().forEach(answer -> arguments.add("--answer=" + answer));
+    parameters.forEach(parameter -> arguments.add("--parameter=" + parameter.toArgument()));
+    flags.forEach(flag -> arguments.add("--" + flag));
+    return new Program.Instruction(Program.SQL, arguments);
   }
 
   /// Builds the job request for this query. Its inputs are the stored files that the query refers
@@ -112,8 +116,8 @@ public record Query(
     List<ObjectRef> inputs = new ArrayList<>(uploads.values());
     List<String> labels = new ArrayList<>(uploads.keySet());
     List<PrefixInput> prefixes = new ArrayList<>();
-    for (StoredName name : text().names().stream().filter(it -> !it.local()).toList()) {
-      if (name.meansInputs()) {
+    for (StoredName name : text().fileNames().stream().filter(it -> !it.local()).toList()) {
+      if (name.isInputsPlaceholder()) {
         throw QueryText.invalid(
             "'{}' stands for the files of a rule or of 'millrace run'",
             "specify the files here as 'mr://BUCKET/KEY'");

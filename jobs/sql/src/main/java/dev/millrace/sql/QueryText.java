@@ -108,7 +108,8 @@ public final class QueryText {
       explains = tokens.getFirst().is("explain");
       repeatable &= !explains;
     }
-    if (tables.stream().anyMatch(StoredName::meansInputs) && tables.size() + rawFiles.size() > 1) {
+    if (tables.stream().anyMatch(StoredName::isInputsPlaceholder)
+        && tables.size() + rawFiles.size() > 1) {
       throw invalid("it has both '{}' and the name of a file", "use only one of the two forms");
     }
   }
@@ -151,13 +152,13 @@ public final class QueryText {
   /// literals with the same text are left unchanged. To tell the two apart, each occurrence in turn
   /// is replaced by a probe path, and the query is analysed to see whether the probe appears among
   /// its file names.
-  public static String withLocalName(String sql, String name, String replacement) {
+  public static String replaceLocalPath(String sql, String name, String replacement) {
     String probe = "probe-" + Integer.toHexString(sql.hashCode()) + "/";
     Map<Token, String> uses = new LinkedHashMap<>();
     for (Token token : Token.split(sql)) {
       if (token.value().equals(name)
           && new QueryText(Token.replace(sql, Map.of(token, SqlQuotes.string(probe))))
-              .names().stream().anyMatch(found -> found.text().equals(probe))) {
+              .fileNames().stream().anyMatch(found -> found.text().equals(probe))) {
         uses.put(token, SqlQuotes.string(replacement));
       }
     }
@@ -165,12 +166,12 @@ public final class QueryText {
   }
 
   /// The names of [#tables] and [#rawFiles], each once.
-  public List<StoredName> names() {
+  public List<StoredName> fileNames() {
     return Stream.concat(tables.stream(), rawFiles.stream()).distinct().toList();
   }
 
   /// Whether the result depends only on the text and the files.
-  public boolean repeatable() {
+  public boolean isRepeatable() {
     return repeatable;
   }
 
@@ -252,7 +253,7 @@ public final class QueryText {
           && isWholeArgument(tokens, i)
           && localPaths.isLocalPath(token)) {
         addName(token.value(), false, scope);
-        copies.put(token, SqlQuotes.string(StoredName.path(token.value())));
+        copies.put(token, SqlQuotes.string(StoredName.enginePath(token.value())));
       }
       inspectToken(previousName, token);
       boolean beforeTable =

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /// A parsed result in the [ResultFormat#TABLE] format. That format is CSV with a row of column
-/// names, a row of types, and up to `mostRows` data rows. One extra row indicates that the query
-/// has more.
+/// names, a row of types, and up to `maxRows` data rows. One extra row indicates that the query has
+/// more.
 ///
 /// @param rows the data rows, with NULL as an empty cell
 /// @param whole whether `rows` is the complete result
@@ -18,7 +18,7 @@ public record ResultTable(List<Column> columns, List<List<String>> rows, boolean
   private static final int ROWS = 1000;
   private static final int CELLS = 20_000;
 
-  public static int mostRows(int columns) {
+  public static int maxRows(int columns) {
     return Math.clamp(CELLS / columns, 1, ROWS);
   }
 
@@ -31,7 +31,7 @@ public record ResultTable(List<Column> columns, List<List<String>> rows, boolean
         IntStream.range(0, lines.getFirst().size())
             .mapToObj(i -> new Column(lines.get(0).get(i), lines.get(1).get(i)))
             .toList();
-    int end = Math.min(lines.size(), 2 + mostRows(columns.size()));
+    int end = Math.min(lines.size(), 2 + maxRows(columns.size()));
     return new ResultTable(columns, lines.subList(2, end), end == lines.size());
   }
 }

@@ -29,20 +29,20 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
   /// Returns the path under which the SQL engine finds the input with this label. In a local path,
   /// the segments `.` and `..` and empty segments are prefixed with an underscore: `../a.csv`
   /// becomes `mr://_/_../a.csv`.
-  public static String path(String label) {
+  public static String enginePath(String label) {
     return label.startsWith(SCHEME)
         ? label
         : RELATIVE + label.replaceAll("(?<![^/])(?=\\.{0,2}/)", "_");
   }
 
   /// Whether the name is [#INPUTS].
-  public boolean meansInputs() {
+  public boolean isInputsPlaceholder() {
     return text.equals(INPUTS);
   }
 
   /// Whether the name is a path on the client's machine.
   public boolean local() {
-    return !text.startsWith(SCHEME) && !meansInputs();
+    return !text.startsWith(SCHEME) && !isInputsPlaceholder();
   }
 
   /// The part of a local name up to the last slash before any wildcard.
@@ -81,14 +81,14 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
 
   /// Whether this is a folder or pattern, and the input's path below it contains a temporary file
   /// name (see `TemporaryNames`).
-  public boolean findsTemporary(String label) {
+  public boolean matchesTemporaryFile(String label) {
     return !keys.single()
         && TemporaryNames.occurIn(keys.path(label.substring(labelPrefix().length())));
   }
 
   /// Whether this is a folder or pattern that matches the input without explicitly asking for
   /// analysis results, the files that Millrace's analyses write (see `AnalysisResults.isNamed`).
-  public boolean findsUnnamed(String label) {
+  public boolean matchesWithoutRequestingResults(String label) {
     return !keys.single() && !AnalysisResults.isNamed(keys.path(keys.name()), label);
   }
 
@@ -98,7 +98,7 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
       // '**/*.csv' must not match '../a.csv' or 'mr://lab/a.csv' from elsewhere in the query.
       return keys.selects(label) && !keys.path(label).matches("(?s)(?:~|(?:.*/)?\\.{0,2})/.*");
     }
-    return meansInputs()
+    return isInputsPlaceholder()
         || (label.startsWith(labelPrefix())
             && keys.selects(label.substring(labelPrefix().length())));
   }

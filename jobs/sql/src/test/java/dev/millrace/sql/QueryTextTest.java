@@ -56,8 +56,8 @@ final class QueryTextTest {
                 "select born.age()",
                 "from query('select 1')",
                 "create macro m() as now(); select m()"))
-        .noneMatch(sql -> new QueryText(sql).repeatable());
-    assertThat(new QueryText("select age, sample, uuid, 'now()' from t").repeatable()).isTrue();
+        .noneMatch(sql -> new QueryText(sql).isRepeatable());
+    assertThat(new QueryText("select age, sample, uuid, 'now()' from t").isRepeatable()).isTrue();
   }
 
   @Test
@@ -72,8 +72,8 @@ final class QueryTextTest {
                 "select function_name, macro_definition from duckdb_functions() where stability <> 'CONSISTENT' or macro_definition is not null")) {
       while (rows.next()) {
         String macro = rows.getString(2);
-        if ((macro == null || !new QueryText("select " + macro).repeatable())
-            && new QueryText("select " + rows.getString(1) + "()").repeatable()) {
+        if ((macro == null || !new QueryText("select " + macro).isRepeatable())
+            && new QueryText("select " + rows.getString(1) + "()").isRepeatable()) {
           reused.add(rows.getString(1));
         }
       }
@@ -101,7 +101,7 @@ final class QueryTextTest {
               read_csv(['d.csv', '/e.csv'], nullstr = ['n/a', '.'], dateformat = '%d.%m')
             where x in ('no.5', 'no.6')
             """);
-    assertThat(text.names())
+    assertThat(text.fileNames())
         .extracting(StoredName::text)
         .containsExactly("a.csv", "b.parquet", "../c", "d.csv", "/e.csv");
   }

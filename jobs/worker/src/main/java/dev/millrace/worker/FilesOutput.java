@@ -56,7 +56,7 @@ final class FilesOutput extends TaskOutput {
   private final Deque<FinishingFile> finishingFiles = new ArrayDeque<>();
   private final List<TaskFile> finished = new ArrayList<>();
   private final List<Manifest> manifests = new ArrayList<>();
-  private @Nullable OpenFile open;
+  private @Nullable OpenFile currentFile;
   private long tableBytes = FileTable.HEAD_BYTES;
 
   FilesOutput(TaskData data, TaskOrder order, LocalAttempt attempt) {
@@ -89,12 +89,12 @@ final class FilesOutput extends TaskOutput {
             order.job().job(), order.task().task(), order.tried().number(), names.size() - 1);
     VersionWriteSpec file =
         new VersionWriteSpec(job.bucket(), key, version, job.dataKey(), 0, false, true, false);
-    open = new OpenFile(name, version, data.write(file));
+    currentFile = new OpenFile(name, version, data.write(file));
   }
 
   @Override
   void writeChecked(byte[] source, int offset, int length) {
-    OpenFile file = open;
+    OpenFile file = currentFile;
     Check.that(file != null, "a program whose answer is files wrote before it began one");
     if (file != null && length > 0) {
       file.writer().write(source, offset, length);
@@ -102,11 +102,11 @@ final class FilesOutput extends TaskOutput {
   }
 
   private void startFinishingOpenFile(Executor executor) {
-    OpenFile file = open;
+    OpenFile file = currentFile;
     if (file == null) {
       return;
     }
-    open = null;
+    currentFile = null;
     finishingFiles.add(
         new FinishingFile(
             file, CompletableFuture.supplyAsync(() -> file.writer().finish(true), executor)));
@@ -173,17 +173,17 @@ final class FilesOutput extends TaskOutput {
   }
 
   /// Discards the file that is being written, if there is one. Its name can't be used again.
-  void discardOpen() {
-    OpenFile file = open;
+  void discardCurrentFile() {
+    OpenFile file = currentFile;
     if (file != null) {
-      open = null;
+      currentFile = null;
       file.writer().abort();
     }
   }
 
   @Override
   public void close() {
-    discardOpen();
+    discardCurrentFile();
     for (FinishingFile end : finishingFiles) {
       end.written()
           .handle(

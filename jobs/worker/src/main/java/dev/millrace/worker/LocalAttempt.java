@@ -64,8 +64,10 @@ final class LocalAttempt implements Runnable {
   /// The components that all attempts of a worker share.
   ///
   /// @param node the node id to put in results
-  /// @param ending permits for tasks that have finished computing and are waiting for disks
-  /// @param endingSmall additional permits for `--each` tasks that wrote one small file
+  /// @param diskWaitPermits permits for tasks that have finished computing and are waiting for
+  ///   disks
+  /// @param smallFileDiskWaitPermits additional permits for `--each` tasks that wrote one small
+  ///   file
   record Parts(
       TaskData.Source data,
       NodeId node,
@@ -74,8 +76,8 @@ final class LocalAttempt implements Runnable {
       TaskToolsPool tools,
       TaskThreads threads,
       SpareSlots spareSlots,
-      Semaphore ending,
-      Semaphore endingSmall,
+      Semaphore diskWaitPermits,
+      Semaphore smallFileDiskWaitPermits,
       TaskPacks packs,
       Reservations reservations) {}
 
@@ -128,7 +130,7 @@ final class LocalAttempt implements Runnable {
   /// compute.
   ///
   /// @param computesHere false if this worker only relays the task to another machine
-  Optional<RunningTask> running(LogRequest logs, boolean computesHere) {
+  Optional<RunningTask> describeIfRunning(LogRequest logs, boolean computesHere) {
     meter.requestSampleIfOld();
     if (!meter.hasStarted()) {
       return Optional.empty();
@@ -151,7 +153,7 @@ final class LocalAttempt implements Runnable {
     return new TaskStatus(order.attempt(), bytesRead, handle.slot(), waitsForResources);
   }
 
-  void bytesRead(long bytes) {
+  void setBytesRead(long bytes) {
     bytesRead = Math.min(bytes, order.inputBytes());
   }
 
@@ -197,7 +199,7 @@ final class LocalAttempt implements Runnable {
   }
 
   /// Whether this attempt can run under the reservation of an earlier one.
-  boolean canFollow(LocalAttempt earlier) {
+  boolean canShareReservationWith(LocalAttempt earlier) {
     return job.equals(earlier.job) && demand().equals(earlier.demand());
   }
 
@@ -207,20 +209,20 @@ final class LocalAttempt implements Runnable {
     if (computed == null) {
       return Optional.empty();
     }
-    if (canBePacked(computed) && parts.endingSmall().tryAcquire()) {
-      return pack.next(this, () -> endInBackground(computed));
+    if (canBePacked(computed) && parts.smallFileDiskWaitPermits().tryAcquire()) {
+      return pack.leaveSlotAndTakeNext(this, () -> endInBackground(computed));
     }
     pack.release();
     if (computed.output().finishesWithoutWaiting()) {
       end(computed);
       return Optional.empty();
     }
-    parts.ending().acquireUninterruptibly();
+    parts.diskWaitPermits().acquireUninterruptibly();
     try {
       report(new TaskReport.LeftSlot(order.attempt()));
       end(computed);
     } finally {
-      parts.ending().release();
+      parts.diskWaitPermits().release();
     }
     return Optional.empty();
   }
@@ -234,7 +236,7 @@ final class LocalAttempt implements Runnable {
   }
 
   /// Leaves the slot, and waits for the disks on another thread. That thread releases a permit of
-  /// [Parts#endingSmall].
+  /// [Parts#smallFileDiskWaitPermits].
   private void endInBackground(Computed computed) {
     try {
       report(new TaskReport.LeftSlot(order.attempt()));
@@ -245,7 +247,7 @@ final class LocalAttempt implements Runnable {
             try {
               end(computed);
             } finally {
-              parts.endingSmall().release();
+              parts.smallFileDiskWaitPermits().release();
             }
           });
     }
@@ -299,11 +301,11 @@ final class LocalAttempt implements Runnable {
 
   /// Stores the task's log. If that fails, the log is lost but the job continues.
   private void keepLog() {
-    if (log.written() == 0) {
+    if (log.totalBytesLogged() == 0) {
       return;
     }
     try {
-      data.keepLog(log.read(0, TaskLog.MAX_BYTES));
+      data.storeLog(log.read(0, TaskLog.MAX_BYTES));
     } catch (MillraceException e) {
       LOG.warn(
           "event=log-not-kept job={} task={} reason=\"{}\"",
@@ -375,7 +377,7 @@ final class LocalAttempt implements Runnable {
             ErrorCode.BUG,
             "task " + order.task() + ": its state has " + state.length() + " bytes: report this");
       }
-      bytesRead(order.inputBytes());
+      setBytesRead(order.inputBytes());
       computed = true;
       long elapsed = nanoTime() - handle.waitedNanos() - begin;
       return new Computed(output, context.counters, state, elapsed / 1_000_000);
@@ -394,7 +396,7 @@ final class LocalAttempt implements Runnable {
     if (order.task().stage() == 0) {
       return call.run(StoredPieceInput.open(order, call.split(), data, this), output, context);
     }
-    WorkerJob.LaterStage later = job.later(order, data);
+    WorkerJob.LaterStage later = job.laterStage(order, data);
     StoredStageInput input = new StoredStageInput(later.parts(), order, data, this);
     return later.stage().run(order.task().task(), input, output, context);
   }
@@ -460,7 +462,7 @@ final class LocalAttempt implements Runnable {
     @Override
     public Optional<Runnable> fileDiscarder() {
       return output instanceof FilesOutput files && output.digest.isEmpty()
-          ? Optional.of(files::discardOpen)
+          ? Optional.of(files::discardCurrentFile)
           : Optional.empty();
     }
 
@@ -485,7 +487,7 @@ final class LocalAttempt implements Runnable {
     }
 
     @Override
-    public int inputs() {
+    public int inputCount() {
       return order.job().inputs();
     }
 
@@ -510,20 +512,20 @@ final class LocalAttempt implements Runnable {
     }
 
     @Override
-    public void add(String counter, long amount) {
-      if (RunNotes.hasRoom(counters.keySet(), counter)) {
+    public void addToCounter(String counter, long amount) {
+      if (RunNotes.mayAddCounter(counters.keySet(), counter)) {
         counters.merge(counter, amount, Long::sum);
       }
     }
 
     @Override
     public <T extends AutoCloseable> T cached(Class<T> type, Supplier<T> make) {
-      return tools.kept(type, make);
+      return tools.cached(type, make);
     }
 
     @Override
     public StoredFile openWith(ObjectRef file) {
-      return new DataFile(data, data.shipped(file));
+      return new DataFile(data, data.additionalFile(file));
     }
 
     @Override

@@ -39,15 +39,15 @@ import java.util.function.Supplier;
 public final class LocalWorker implements Worker {
   /// How many tasks per slot the worker accepts at once. They share the slots by time slicing, and
   /// each holds memory for its input and output.
-  static final int PLACES_PER_SLOT = 3;
+  static final int ACCEPTED_TASKS_PER_SLOT = 3;
 
   /// How many additional tasks per slot may be waiting for disks after computing. Each holds memory
   /// for its output.
-  static final int ENDING_PER_SLOT = 1;
+  static final int DISK_WAITERS_PER_SLOT = 1;
 
   /// How many additional `--each` tasks per slot may be waiting for disks with one small file each.
   /// They share syncs, so that a slow disk doesn't limit the job to a few inputs per sync.
-  static final int ENDING_SMALL_PER_SLOT = 8;
+  static final int SMALL_FILE_DISK_WAITERS_PER_SLOT = 8;
 
   private final int slots;
   private final LocalPrograms programs;
@@ -77,7 +77,7 @@ public final class LocalWorker implements Worker {
     this.slots = slots;
     this.programs = programs;
     this.tools = new TaskToolsPool(slots);
-    int maxActiveTasks = slots * (PLACES_PER_SLOT + ENDING_PER_SLOT);
+    int maxActiveTasks = slots * (ACCEPTED_TASKS_PER_SLOT + DISK_WAITERS_PER_SLOT);
     this.jobs = new LruMap<>(maxActiveTasks);
     this.threads = new TaskThreads(maxActiveTasks);
     var gate = new SliceGate(slots, clock, CpuTime.ofSystem());
@@ -90,8 +90,8 @@ public final class LocalWorker implements Worker {
             tools,
             threads,
             new SpareSlots(gate, threads, slots),
-            new Semaphore(slots * ENDING_PER_SLOT),
-            new Semaphore(slots * ENDING_SMALL_PER_SLOT),
+            new Semaphore(slots * DISK_WAITERS_PER_SLOT),
+            new Semaphore(slots * SMALL_FILE_DISK_WAITERS_PER_SLOT),
             new TaskPacks(reservations, clock),
             reservations);
   }
@@ -117,7 +117,7 @@ public final class LocalWorker implements Worker {
             node,
             node,
             slots,
-            slots * PLACES_PER_SLOT,
+            slots * ACCEPTED_TASKS_PER_SLOT,
             equipment.get(),
             scratchBytes.getAsLong(),
             Optional.empty(),
@@ -150,7 +150,7 @@ public final class LocalWorker implements Worker {
     JobId id = order.job().job();
     WorkerJob job =
         jobs.get(id)
-            .filter(known -> known.hasProgram(order.job()))
+            .filter(cached -> cached.hasProgram(order.job()))
             .orElseGet(() -> new WorkerJob(order.job(), programs));
     jobs.put(id, job);
     LocalAttempt attempt = new LocalAttempt(order, job, this::report, parts);
@@ -217,7 +217,7 @@ public final class LocalWorker implements Worker {
   public List<RunningTask> running(JobId job, LogRequest logs) {
     return attempts.inFlight().stream()
         .filter(attempt -> attempt.order().job().job().equals(job))
-        .flatMap(attempt -> attempt.running(logs, fixedOffer.isEmpty()).stream())
+        .flatMap(attempt -> attempt.describeIfRunning(logs, fixedOffer.isEmpty()).stream())
         .toList();
   }
 
@@ -238,7 +238,7 @@ public final class LocalWorker implements Worker {
   }
 
   @Override
-  public List<HeldAttempt> held() {
+  public List<HeldAttempt> heldAttempts() {
     return attempts.held();
   }
 
@@ -248,8 +248,10 @@ public final class LocalWorker implements Worker {
     attempts.inFlight().forEach(LocalAttempt::cancel);
     // Wait for the tasks first, because they may still be finishing their files.
     threads.awaitEnd();
-    parts.endingSmall().acquireUninterruptibly(slots * ENDING_SMALL_PER_SLOT);
-    parts.endingSmall().release(slots * ENDING_SMALL_PER_SLOT);
+    parts
+        .smallFileDiskWaitPermits()
+        .acquireUninterruptibly(slots * SMALL_FILE_DISK_WAITERS_PER_SLOT);
+    parts.smallFileDiskWaitPermits().release(slots * SMALL_FILE_DISK_WAITERS_PER_SLOT);
     tools.close();
   }
 }

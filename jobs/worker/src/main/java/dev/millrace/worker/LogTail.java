@@ -65,7 +65,7 @@ final class LogTail {
   }
 
   /// Returns the total number of bytes logged, including those that are no longer retained.
-  synchronized long written() {
+  synchronized long totalBytesLogged() {
     return written;
   }
 

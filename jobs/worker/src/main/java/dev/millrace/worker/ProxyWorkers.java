@@ -35,7 +35,7 @@ public record ProxyWorkers(
   /// Runs the tasks of a ZeroMQ program, until the registration is closed.
   ///
   /// @throws MillraceException ACCESS_DENIED when this node has an instruction of that name
-  public Registration host(NodeId id, Instruction instruction) {
+  public Registration hostZeroMqProgram(NodeId id, Instruction instruction) {
     String name = instruction.info().name();
     if (own.instructions().infos().stream().anyMatch(info -> info.name().equals(name))) {
       throw new MillraceException(
@@ -43,7 +43,8 @@ public record ProxyWorkers(
           "program '%s': the gateway has an instruction of this name: use a key with another name"
               .formatted(name));
     }
-    LocalPrograms programs = own.with(new Instructions(List.of(instruction), List.of()));
+    LocalPrograms programs =
+        own.withInstructions(new Instructions(List.of(instruction), List.of()));
     Equipment equipment = equipment(programs, 1);
     LocalWorker worker = new LocalWorker(data, programs, id, 1, clock, Reservations.NONE);
     worker.advertise(() -> equipment, () -> 0);
@@ -67,7 +68,7 @@ public record ProxyWorkers(
       Size size,
       List<Instruction> instructions,
       UnaryOperator<TaskData.Source> guard) {
-    LocalPrograms programs = own.with(new Instructions(instructions, List.of()));
+    LocalPrograms programs = own.withInstructions(new Instructions(instructions, List.of()));
     // Each task gets its own slot here, because time slicing happens on the volunteer.
     LocalWorker worker =
         new LocalWorker(guard.apply(data), programs, id, size.places, clock, Reservations.NONE);

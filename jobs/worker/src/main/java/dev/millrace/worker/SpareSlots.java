@@ -29,14 +29,14 @@ final class SpareSlots {
       return;
     }
     try {
-      threads.execute(() -> offerToIdleSlot(gate.handle(job, priority), doSomeWork));
+      threads.execute(() -> workInIdleSlot(gate.handle(job, priority), doSomeWork));
     } catch (RejectedExecutionException _) {
       // The worker is closing, and the task does its work alone.
       permits.release();
     }
   }
 
-  private void offerToIdleSlot(SlotHandle handle, BooleanSupplier doSomeWork) {
+  private void workInIdleSlot(SlotHandle handle, BooleanSupplier doSomeWork) {
     try {
       // Abandoning the slot handle first makes it take a slot if one is free, but never wait for
       // one.

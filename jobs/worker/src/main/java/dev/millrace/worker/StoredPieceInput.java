@@ -35,7 +35,7 @@ final class StoredPieceInput implements PieceInput {
   private @Nullable ContentReader reader;
   private FileAttributes openedFile = FileAttributes.NONE;
   private long pieceBytes;
-  private long read;
+  private long bytesRead;
 
   /// How much each byte read counts toward the task's progress. It is below 1 if the program has
   /// announced that it will read more bytes than the piece has.
@@ -78,7 +78,7 @@ final class StoredPieceInput implements PieceInput {
 
   @Override
   public void progress(long readBytes) {
-    attempt.bytesRead(readBytes);
+    attempt.setBytesRead(readBytes);
   }
 
   @Override
@@ -93,11 +93,11 @@ final class StoredPieceInput implements PieceInput {
 
   @Override
   public int read(Segment segment, long position, byte[] target, int offset, int length) {
-    int most = (int) Math.min(length, segment.lengthBytes() - position);
-    int n = readAt(segment, segment.offset() + position, target, offset, most);
+    int maxLength = (int) Math.min(length, segment.lengthBytes() - position);
+    int n = readAt(segment, segment.offset() + position, target, offset, maxLength);
     if (n > 0) {
-      read += n;
-      attempt.bytesRead((long) (read * progressPerByte));
+      bytesRead += n;
+      attempt.setBytesRead((long) (bytesRead * progressPerByte));
     }
     return n;
   }

@@ -22,7 +22,7 @@ final class StoredStageInput implements StageInput {
   private final TaskData data;
   private final LocalAttempt attempt;
   private final Map<Integer, ContentReader> readers = new HashMap<>();
-  private long read;
+  private long bytesRead;
 
   /// @param parts the results of the previous stage
   /// @param order the order of the task that reads them
@@ -48,8 +48,8 @@ final class StoredStageInput implements StageInput {
     int n = (int) Math.min(length, reader.sizeBytes() - position);
     if (n > 0) {
       reader.read(position, target, offset, n);
-      read += n;
-      attempt.bytesRead(read);
+      bytesRead += n;
+      attempt.setBytesRead(bytesRead);
     }
     return Math.max(0, n);
   }

@@ -84,7 +84,7 @@ final class TaskMeter {
       work.run();
     } finally {
       program = null;
-      handle.dismissCompanion();
+      handle.detachExternalWork();
       peakMemoryBytes.accumulateAndGet(external.memoryPeakBytes(), Math::max);
     }
   }

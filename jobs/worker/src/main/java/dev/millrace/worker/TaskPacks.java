@@ -27,7 +27,7 @@ final class TaskPacks {
   private final Reservations reservations;
   private final Clock clock;
 
-  /// The packs whose threads are in [Pack#next] and have no next task yet.
+  /// The packs whose threads are in [Pack#leaveSlotAndTakeNext] and have no next task yet.
   @GuardedBy("this")
   private final List<Pack> open = new ArrayList<>();
 
@@ -46,7 +46,7 @@ final class TaskPacks {
   /// @return false if the caller must run the attempt on a thread of its own
   synchronized boolean add(LocalAttempt attempt) {
     for (Pack pack : open) {
-      if (pack.last != null && attempt.canFollow(pack.last)) {
+      if (pack.last != null && attempt.canShareReservationWith(pack.last)) {
         pack.last = attempt;
         open.remove(pack);
         return true;
@@ -74,7 +74,7 @@ final class TaskPacks {
 
     /// Runs `leaveSlot`, and returns the attempt that has joined the pack in the meantime. If there
     /// is none, the reservation has been released.
-    Optional<LocalAttempt> next(LocalAttempt computed, Runnable leaveSlot) {
+    Optional<LocalAttempt> leaveSlotAndTakeNext(LocalAttempt computed, Runnable leaveSlot) {
       if (clock.nanoTime() - reservedNanos >= MAX_PACK_NANOS) {
         release();
         leaveSlot.run();

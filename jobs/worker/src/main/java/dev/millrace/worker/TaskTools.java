@@ -20,8 +20,8 @@ final class TaskTools implements AutoCloseable {
     return buffer;
   }
 
-  <T extends AutoCloseable> T kept(Class<T> type, Supplier<T> make) {
-    return type.cast(kept.computeIfAbsent(type, _ -> make.get()));
+  <T extends AutoCloseable> T cached(Class<T> type, Supplier<T> factory) {
+    return type.cast(kept.computeIfAbsent(type, _ -> factory.get()));
   }
 
   @Override

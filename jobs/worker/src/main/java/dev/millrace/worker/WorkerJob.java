@@ -85,7 +85,7 @@ final class WorkerJob {
 
   /// Returns the stage to which a task belongs, which must not be the first. A retried task rereads
   /// the previous stage's results, because a lost result may have been replaced.
-  synchronized LaterStage later(TaskOrder order, TaskData data) {
+  synchronized LaterStage laterStage(TaskOrder order, TaskData data) {
     int number = order.task().stage();
     LaterStage made = laterStage;
     if (made == null
@@ -112,7 +112,7 @@ final class WorkerJob {
 
   private static Stage stageOf(Call call, TaskOrder order, List<TaskResult> results) {
     return switch (call.combine()) {
-      case Combine.Stages stages -> stages.plan().after(order.task().stage() - 1, results);
+      case Combine.Stages stages -> stages.plan().nextStage(order.task().stage() - 1, results);
       case Combine.Aggregate aggregate ->
           new ReductionStage(aggregate.reduction(), order.reduction().orElseThrow());
       case Combine.ConcatenateInOrder _, Combine.Files _ ->

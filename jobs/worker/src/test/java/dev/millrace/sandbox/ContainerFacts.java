@@ -35,18 +35,18 @@ public final class ContainerFacts implements MachineFacts {
   }
 
   @Override
-  public boolean root() {
-    return real.root();
+  public boolean runsAsRoot() {
+    return real.runsAsRoot();
   }
 
   @Override
-  public int user() {
-    return real.user();
+  public int userId() {
+    return real.userId();
   }
 
   @Override
-  public long process() {
-    return real.process();
+  public long processId() {
+    return real.processId();
   }
 
   @Override
@@ -65,18 +65,18 @@ public final class ContainerFacts implements MachineFacts {
   }
 
   @Override
-  public String groups() {
-    return real.groups();
+  public String cgroupMembership() {
+    return real.cgroupMembership();
   }
 
   @Override
-  public String groups(long process) {
-    return real.groups(process);
+  public String cgroupMembership(long process) {
+    return real.cgroupMembership(process);
   }
 
   @Override
-  public Optional<String> setting(String name) {
-    return real.setting(name);
+  public Optional<String> kernelSetting(String name) {
+    return real.kernelSetting(name);
   }
 
   @Override
@@ -85,7 +85,7 @@ public final class ContainerFacts implements MachineFacts {
   }
 
   @Override
-  public boolean systemd() {
+  public boolean usesSystemd() {
     return false;
   }
 

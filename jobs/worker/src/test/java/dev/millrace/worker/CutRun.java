@@ -135,7 +135,7 @@ public final class CutRun implements AutoCloseable {
             job.program(), List.of(), List.of(), BucketName.RESULTS, new ObjectKey("answer"));
     worker.catalog.execute(TestCommands.acceptJob(job.job(), spec, TestWorker.KEY));
     List<TaskResult> parts = pieces;
-    Optional<Stage> next = Optional.of(plan.after(0, parts));
+    Optional<Stage> next = Optional.of(plan.nextStage(0, parts));
     for (int number = 1; next.isPresent(); number++) {
       worker.catalog.execute(TestCommands.recordTasks(job.job(), parts));
       Stage stage = next.get();
@@ -147,7 +147,7 @@ public final class CutRun implements AutoCloseable {
                 worker.order(job, id, Try.FIRST, new Piece(task, 0, 0), List.of(), false)));
       }
       parts = tasks.stream().map(TestWorker.Told::join).toList();
-      next = stage.last() ? Optional.empty() : Optional.of(plan.after(number, parts));
+      next = stage.last() ? Optional.empty() : Optional.of(plan.nextStage(number, parts));
     }
     return parts;
   }

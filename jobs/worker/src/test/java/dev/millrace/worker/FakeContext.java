@@ -25,7 +25,7 @@ public class FakeContext implements TaskContext {
   }
 
   @Override
-  public int inputs() {
+  public int inputCount() {
     return 1;
   }
 
@@ -38,7 +38,7 @@ public class FakeContext implements TaskContext {
   public void log(byte[] source, int offset, int length) {}
 
   @Override
-  public void add(String counter, long amount) {}
+  public void addToCounter(String counter, long amount) {}
 
   /// Creates a new object each time.
   @Override

@@ -191,7 +191,7 @@ final class LocalWorkerTest {
   }
 
   private List<AttemptId> held() {
-    return worker.worker.held().stream().map(HeldAttempt::attempt).toList();
+    return worker.worker.heldAttempts().stream().map(HeldAttempt::attempt).toList();
   }
 
   @Test
@@ -220,7 +220,8 @@ final class LocalWorkerTest {
   @Test
   void theOldestResultsAreForgottenWhenNoBalancerReleasesThem() {
     TaskProbe.Work counting =
-        (_, _, context) -> IntStream.range(0, 10_000).forEach(i -> context.add("c" + i, 1));
+        (_, _, context) ->
+            IntStream.range(0, 10_000).forEach(i -> context.addToCounter("c" + i, 1));
     long fitting = Attempts.MAX_KEPT_BYTES / start(1, counting).end.join().weightBytes();
     AttemptId oldest = held().getFirst();
     for (int i = 0; i < fitting; i++) {

@@ -24,7 +24,7 @@ final class LogTailTest {
         tail.add(said, at, length);
         at += length;
       }
-      assertThat(tail.written()).isEqualTo(said.length);
+      assertThat(tail.totalBytesLogged()).isEqualTo(said.length);
       assertThat(tail.bytes())
           .isEqualTo(
               Arrays.copyOfRange(said, Math.max(0, said.length - LogTail.BYTES), said.length));

@@ -108,7 +108,7 @@ public final class ClusterKeys {
   }
 
   /// Keeps this node's keys in sync with the leader's until the returned registration is closed.
-  public Registration follow(Procedures procedures, Duties duties) {
+  public Registration followLeader(Procedures procedures, Duties duties) {
     var mapChanged = new Wakeup();
     return Registration.of(
         procedures.serve(REFRESH, (_, _) -> refresh()),
@@ -134,7 +134,7 @@ public final class ClusterKeys {
   /// Fetches the leader's keys. Calls are serialized, so that an older response can't be applied
   /// after a newer one.
   private synchronized Done refresh() {
-    adopt(peers.callLeader(FETCH, keys.mark(), TIMEOUT));
+    adopt(peers.callLeader(FETCH, keys.currentFingerprint(), TIMEOUT));
     return Done.DONE;
   }
 
@@ -153,7 +153,8 @@ public final class ClusterKeys {
   ///
   /// @throws MillraceException UNAVAILABLE if this master lacks the current key, and no node that
   ///   has it responds
-  public Registration lead(LeadershipTerm term, KeyRegister register, Procedures procedures) {
+  public Registration serveAsLeader(
+      LeadershipTerm term, KeyRegister register, Procedures procedures) {
     fetchMissedKey(register.keyInUse());
     return procedures.serve(
         FETCH,
@@ -165,7 +166,7 @@ public final class ClusterKeys {
             changeExclusively(() -> {
               keys.adoptSuccessors(peers.call(holder, SHARE, holderKey, TIMEOUT));
               onKeysChanged.run();
-              register.useKey(keys.mark());
+              register.useKey(keys.currentFingerprint());
             });
           }
           Bytes exported = keys.export();
@@ -226,7 +227,7 @@ public final class ClusterKeys {
   /// Prepares a new key. This is mutually exclusive with [#refresh], so that a deposed leader can't
   /// replace a key that it has acknowledged to its successor.
   private synchronized KeyFingerprint prepare(KeyRegister register) {
-    activateIfPrepared(register.settledKey());
+    activateIfPrepared(register.confirmedKeyInUse());
     return keys.prepareKey();
   }
 

@@ -108,18 +108,18 @@ public final class LeaderAdmin implements ClusterAdmin {
           "token: not within the limits: give it a role, 1 to %s uses, and a lifetime of up to %s days"
               .formatted(MAX_TOKEN_USES, LONGEST_TOKEN_LIFETIME.toDays()));
     }
-    return credentials.create(roles, uses, lifetime);
+    return credentials.createJoinToken(roles, uses, lifetime);
   }
 
   @Override
   public List<TokenInfo> tokens() {
     term.confirm();
-    return credentials.list();
+    return credentials.joinTokens();
   }
 
   @Override
   public void revokeToken(String id) {
-    credentials.revoke(id);
+    credentials.revokeJoinToken(id);
   }
 
   @Override

@@ -131,7 +131,7 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
         || uniqueLocal);
   }
 
-  private record Ports(Set<Integer> taken, boolean remembered, long pid) {
+  private record Ports(Set<Integer> taken, boolean hasSavedPorts, long pid) {
     /// Returns the port to try. Each of a node's ports has a fixed position in the block, so that a
     /// new choice can't take a port that was saved for another purpose.
     private int candidate(int attempt) {
@@ -151,7 +151,7 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
         int port =
             !anyFreePort
                 ? configured.orElse(previous)
-                : i == 0 && remembered ? previous : candidate(i);
+                : i == 0 && hasSavedPorts ? previous : candidate(i);
         if (isFree(bind, port) && taken.add(port)) {
           return port;
         }

@@ -105,7 +105,7 @@ final class ClusterCommandsTest {
             duties,
             new LeaderAdmin.Controllers(monitors, balancers),
             () -> duties.problems);
-    apis.getFirst().lead(leader);
+    apis.getFirst().startLeaderRoutes(leader);
     cluster.members().lead(first.id());
 
     LoopbackCluster.Node third = nodes.get(2);
@@ -165,8 +165,8 @@ final class ClusterCommandsTest {
 
   @Test
   void tokensFindANewLeaderBeforeTheMapNamesIt() throws IOException {
-    apis.get(0).follow();
-    apis.get(1).lead(leader);
+    apis.get(0).stopLeaderRoutes();
+    apis.get(1).startLeaderRoutes(leader);
     assertThat(run(0, "token --roles worker,storage --uses 3 --expires 2h"))
         .isEqualTo("mrj1:secret\n");
     assertThat(run(0, "token ls"))

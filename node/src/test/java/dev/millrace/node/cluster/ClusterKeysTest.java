@@ -78,7 +78,7 @@ final class ClusterKeysTest {
     }
 
     @Override
-    public KeyFingerprint settledKey() {
+    public KeyFingerprint confirmedKeyInUse() {
       return key;
     }
 
@@ -109,14 +109,14 @@ final class ClusterKeysTest {
     Holder holder =
         new Holder(
             node, file, keys, new ClusterKeys(keys, node, node, () -> atEachChange.run(), clock));
-    running.add(holder.shared().follow(node.procedures(), new Duties(new Hourglass())));
+    running.add(holder.shared().followLeader(node.procedures(), new Duties(new Hourglass())));
     holders.add(holder);
     return holder;
   }
 
   private Holder lead(Holder master) {
     leading.close();
-    leading = master.shared().lead(term, register, master.node().procedures());
+    leading = master.shared().serveAsLeader(term, register, master.node().procedures());
     cluster.lead(master.node().self());
     return master;
   }
@@ -175,7 +175,8 @@ final class ClusterKeysTest {
     lose(leader);
     assertThatThrownBy(() -> lead(away)).hasMessageContaining("this master missed it");
     cluster.heal(away.node().self());
-    assertThat(lead(away).keys().mark()).isEqualTo(leader.keys().mark());
+    assertThat(lead(away).keys().currentFingerprint())
+        .isEqualTo(leader.keys().currentFingerprint());
   }
 
   @Test
@@ -213,7 +214,7 @@ final class ClusterKeysTest {
     register.losesReply = true;
     assertThatThrownBy(() -> leader.shared().rotate(register)).hasMessageContaining("is lost");
     lose(leader);
-    assertThat(lead(next).keys().mark()).isEqualTo(register.key);
+    assertThat(lead(next).keys().currentFingerprint()).isEqualTo(register.key);
     assertAllOpenWhatAnySeals();
   }
 

@@ -80,7 +80,7 @@ final class ScriptedLeader implements MemberRegistry, Voters, RedundancyControl 
   }
 
   @Override
-  public boolean networkFault() {
+  public boolean suspectsNetworkFault() {
     return false;
   }
 
@@ -197,18 +197,18 @@ final class ScriptedLeader implements MemberRegistry, Voters, RedundancyControl 
     }
 
     @Override
-    public String create(Set<Role> roles, int uses, Duration lifetime) {
+    public String createJoinToken(Set<Role> roles, int uses, Duration lifetime) {
       tokens.add(new TokenInfo("t" + tokens.size(), roles, uses, lifetime.toMillis()));
       return "mrj1:secret";
     }
 
     @Override
-    public List<TokenInfo> list() {
+    public List<TokenInfo> joinTokens() {
       return tokens;
     }
 
     @Override
-    public void revoke(String id) {
+    public void revokeJoinToken(String id) {
       tokens.removeIf(token -> token.id().equals(id));
     }
   }

@@ -222,7 +222,7 @@ final class PlansTest {
     assertThat(version.metadata()).isEqualTo(PUT.metadata());
     assertThat(assertReads(777)).isPresent();
     assertThat(cluster.volumes.blamed).isNotEmpty();
-    assertThat(cluster.content.buffersMostLentBytes()).isZero();
+    assertThat(cluster.content.peakBuffersLentBytes()).isZero();
     for (Files files : List.of(direct, remote.files())) {
       assertThat(Arrays.equals(Content.get(files, version.ref(), ByteRange.whole()), BYTES))
           .isTrue();
@@ -248,7 +248,7 @@ final class PlansTest {
     cluster.stores.forEach(
         store -> store.chunks().beforePut(_ -> gate.plans = gate.over(cluster.nodes)));
     direct.put(PUT, new RewindableBody(BYTES));
-    assertThat(cluster.content.buffersMostLentBytes()).isPositive();
+    assertThat(cluster.content.peakBuffersLentBytes()).isPositive();
     assertThat(direct.versions(BUCKET, KEY)).hasSize(1);
     assertReads(0);
   }
@@ -266,7 +266,7 @@ final class PlansTest {
         store
             .chunks()
             .beforeRead(chunk -> {
-              if (chunk.equals(last) && cluster.content.buffersMostLentBytes() == 0) {
+              if (chunk.equals(last) && cluster.content.peakBuffersLentBytes() == 0) {
                 throw new MillraceException(ErrorCode.UNAVAILABLE, "a test");
               }
             }));

@@ -252,7 +252,9 @@ final class AnalysesTest {
   }
 
   private List<String> names(String prefix) {
-    return StoredSource.under(anna.files(), ANNA, prefix).stream().map(StoredSource::name).toList();
+    return StoredSource.listWithPrefix(anna.files(), ANNA, prefix).stream()
+        .map(StoredSource::name)
+        .toList();
   }
 
   private String run(int status, String line) {

@@ -173,7 +173,7 @@ final class ExtendedProgramTest {
     RandomValues values = new RandomValues(new SplittableRandom(1), 1);
     JobSpec spec =
         TestValues.jobSpec(program, List.of(), List.of(), values.bucketName(), values.key());
-    return EntryCodec.formatOf(
+    return EntryCodec.requiredFormat(
         new CatalogCommand.AcceptJob(
             values.jobId(), spec, values.wrappedKey(), Optional.empty(), Optional.empty()));
   }

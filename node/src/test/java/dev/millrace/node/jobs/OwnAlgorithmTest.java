@@ -82,8 +82,8 @@ final class OwnAlgorithmTest {
 
   private static Template template(String bucket, String script) {
     return BuiltIn.STANDARD
-        .answer("name", bucket)
-        .answer("algorithm.script", "mr://" + bucket + "/" + script);
+        .withAnswer("name", bucket)
+        .withAnswer("algorithm.script", "mr://" + bucket + "/" + script);
   }
 
   /// Analyses a new file in the console, and returns its page.
@@ -144,7 +144,8 @@ final class OwnAlgorithmTest {
     Report report = report("dan", "analyses/a.csv");
     ScriptReport script = report.script().orElseThrow();
     assertThat(report.persons())
-        .map(person -> script.of(Optional.of(person)).figures().getFirst().value().orElseThrow())
+        .map(
+            person -> script.runFor(Optional.of(person)).figures().getFirst().value().orElseThrow())
         .containsExactly(7.0, 20.0, 11.0);
   }
 
@@ -174,7 +175,7 @@ final class OwnAlgorithmTest {
     assertThat(fay.post("/analyses/fay/start", "file", "a.csv", "template", "gus").status())
         .isEqualTo(404);
     new Templates(console.node())
-        .add(template("fay", "s.sh").answer("algorithm.environment", "gus/s.sh"));
+        .add(template("fay", "s.sh").withAnswer("algorithm.environment", "gus/s.sh"));
     assertThat(fay.post("/analyses/fay/start", "file", "a.csv", "template", "fay").status())
         .isEqualTo(404);
 
@@ -191,7 +192,7 @@ final class OwnAlgorithmTest {
     user("ida", "s.sh", COUNT);
     console.put("ida", "in/a.csv", recording(70));
     var bucket = new BucketName("ida");
-    Template template = template("ida", "s.sh").answer("algorithm.cleaned", "false");
+    Template template = template("ida", "s.sh").withAnswer("algorithm.cleaned", "false");
     console
         .node()
         .call(
@@ -204,7 +205,7 @@ final class OwnAlgorithmTest {
                 List.of(),
                 bucket,
                 "out/",
-                Optional.of(TemplateJson.argument(template)),
+                Optional.of(TemplateJson.toJobArgument(template)),
                 Optional.empty()));
     assertThat(cohort()).contains("script:rows_unit,script:rows_value").endsWith(",n,20\n");
     assertThat(console.node().files().list(ListRequest.all(bucket, "out/a/cleaned")).entries())

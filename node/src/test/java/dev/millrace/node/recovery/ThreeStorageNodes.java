@@ -136,7 +136,7 @@ final class ThreeStorageNodes implements DamagedStoreTest.Store, MemberRegistry 
   }
 
   private LedgerReport settled() {
-    return Objects.requireNonNull(controller).report(true);
+    return Objects.requireNonNull(controller).reportFailure(true);
   }
 
   @Override
@@ -165,7 +165,7 @@ final class ThreeStorageNodes implements DamagedStoreTest.Store, MemberRegistry 
   }
 
   @Override
-  public boolean networkFault() {
+  public boolean suspectsNetworkFault() {
     return false;
   }
 

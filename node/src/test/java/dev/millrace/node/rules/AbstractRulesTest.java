@@ -127,7 +127,7 @@ public abstract class AbstractRulesTest {
   /// The files that are not deleted.
   public List<String> files(String folder) {
     return new UncheckedVersionLookup(lab.node().catalog())
-        .current(new KeyScope(bucket, folder))
+        .currentVersions(new KeyScope(bucket, folder))
         .map(it -> it.key().value())
         .toList();
   }

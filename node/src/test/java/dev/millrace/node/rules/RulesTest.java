@@ -301,8 +301,8 @@ public final class RulesTest extends AbstractRulesTest {
     var feed = new Feed(lab.node().catalog(), bucket);
     put("unseen", "");
     var records = new Records(lab.node().catalog());
-    records.change(feed.subscription("slow"));
-    records.change(feed.subscription("fast"));
+    records.change(feed.changesToSubscribe("slow"));
+    records.change(feed.changesToSubscribe("fast"));
     ObjectInfo file = Lab.put(lab.node(), bucket + "/a", "text");
     lab.node().files().delete(bucket, file.key(), Optional.empty());
     lab.node().files().destroy(file.ref());

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public record DefaultBuckets(Millrace store, S3Access s3, boolean asAtMinio, Consumer<String> say) {
   /// Creates the bucket unless it exists, and gives a new bucket the requested policy for anonymous
   /// callers.
-  public void make(DefaultBucket bucket) {
+  public void createIfMissing(DefaultBucket bucket) {
     BucketName name = bucket.name();
     boolean created = create(name);
     if (created && (bucket.download() || bucket.upload())) {

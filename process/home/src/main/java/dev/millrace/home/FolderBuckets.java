@@ -43,13 +43,13 @@ public final class FolderBuckets {
     seen.retainAll(present);
     for (File folder : present) {
       if (!seen.contains(folder)) {
-        make(folder);
+        createBucketFor(folder);
         seen.add(folder);
       }
     }
   }
 
-  private void make(File folder) {
+  private void createBucketFor(File folder) {
     String shown = "The folder " + Text.printable(folder.getPath());
     BucketName name;
     try {
@@ -58,7 +58,7 @@ public final class FolderBuckets {
       buckets.say().accept(shown + " was not turned into a bucket: " + e.getMessage());
       return;
     }
-    buckets.make(new DefaultBucket(name, false, false));
+    buckets.createIfMissing(new DefaultBucket(name, false, false));
     String[] files = folder.list();
     if (files != null && files.length > 0) {
       buckets

@@ -36,7 +36,7 @@ public final class GatewayList {
   private GatewayList() {}
 
   /// Updates the `gateways` file and the file of machine names to match the cluster's members.
-  public static void follow(Path folder, Collection<Member> members) {
+  public static void updateFromMembers(Path folder, Collection<Member> members) {
     update(folder, addresses(members));
     Path file = folder.resolve(MachineNames.FILE);
     String names = MachineNames.of(members).text();
@@ -69,7 +69,7 @@ public final class GatewayList {
         cluster
             .get()
             .filter(members -> !Collections.disjoint(addresses(members), read(folder)))
-            .ifPresent(members -> follow(folder, members));
+            .ifPresent(members -> updateFromMembers(folder, members));
       }
     } catch (IOException | MillraceException _) {
       // Keep the current list, which has just worked.

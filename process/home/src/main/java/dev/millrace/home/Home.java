@@ -114,7 +114,7 @@ public final class Home implements AutoCloseable {
     try {
       HomePermissions.checkHome(folder);
       Home home = read(folder, lock, ids);
-      RunningNode.forgetDead(folder);
+      RunningNode.deleteStaleFile(folder);
       return home;
     } catch (RuntimeException e) {
       lock.close();
@@ -144,12 +144,13 @@ public final class Home implements AutoCloseable {
     }
   }
 
-  private synchronized void write(int nextFormat, boolean ofCluster) {
-    String last = ofCluster && nextFormat != CLUSTER_FORMAT ? CLUSTER_LINE : "";
+  private synchronized void write(int nextFormat, boolean clusterMember) {
+    String clusterLine = clusterMember && nextFormat != CLUSTER_FORMAT ? CLUSTER_LINE : "";
     HomeFiles.writeAtomically(
-        folder.resolve("home"), "millrace home " + nextFormat + "\nnode " + node + "\n" + last);
+        folder.resolve("home"),
+        "millrace home " + nextFormat + "\nnode " + node + "\n" + clusterLine);
     format = nextFormat;
-    inCluster = ofCluster;
+    inCluster = clusterMember;
   }
 
   private static int format(Path file, String text) {
@@ -223,7 +224,7 @@ public final class Home implements AutoCloseable {
   /// in a home with an unfinished join, because the home could then no longer join.
   ///
   /// @throws MillraceException HOME_VERSION
-  public void requireAlone() {
+  public void requireStandalone() {
     if (inCluster) {
       throw new MillraceException(
           ErrorCode.HOME_VERSION,

@@ -79,7 +79,7 @@ public final class HomeDisks {
   /// Validates a disk path entered by a user. It must be absolute and contain no line breaks.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
-  public static Path checked(String path) {
+  public static Path parsePath(String path) {
     if (path.isBlank() || path.indexOf('\n') >= 0 || !Path.of(path).isAbsolute()) {
       throw MillraceException.invalid(
           "disk '" + path + "': not an absolute path: use one that begins with /");
@@ -91,7 +91,7 @@ public final class HomeDisks {
   ///
   /// @throws MillraceException INVALID_ARGUMENT if the current user can't write to it
   public static Path createFolder(String path) {
-    Path folder = checked(path);
+    Path folder = parsePath(path);
     try {
       Files.createDirectories(folder);
     } catch (IOException e) {

@@ -34,11 +34,11 @@ public final class HomeFolderCheck {
   /// The folder of `fsck` at the top of a file system. It belongs to root.
   static final String LOST_AND_FOUND = "lost+found";
 
-  private static final int NAMED_FILES = 3;
+  private static final int MAX_NAMES_SHOWN = 3;
 
   private HomeFolderCheck() {}
 
-  static boolean isOwn(String name) {
+  static boolean isHomeEntry(String name) {
     return HOME_ENTRY_NAME.matcher(name).matches();
   }
 
@@ -68,7 +68,8 @@ public final class HomeFolderCheck {
     }
     List<String> others =
         Stream.of(names)
-            .filter(name -> !isOwn(name) && !name.startsWith(".") && !name.equals(LOST_AND_FOUND))
+            .filter(
+                name -> !isHomeEntry(name) && !name.startsWith(".") && !name.equals(LOST_AND_FOUND))
             .sorted()
             .toList();
     if (others.isEmpty()) {
@@ -89,10 +90,12 @@ public final class HomeFolderCheck {
 
   private static String shown(List<String> names) {
     return names.stream()
-            .limit(NAMED_FILES)
+            .limit(MAX_NAMES_SHOWN)
             .map(name -> "'" + Text.printable(name) + "'")
             .collect(Collectors.joining(", "))
-        + (names.size() > NAMED_FILES ? " and " + (names.size() - NAMED_FILES) + " more" : "");
+        + (names.size() > MAX_NAMES_SHOWN
+            ? " and " + (names.size() - MAX_NAMES_SHOWN) + " more"
+            : "");
   }
 
   private static MillraceException refusal(Path folder, String whyAndRemedy) {

@@ -24,7 +24,7 @@ final class HomeLock implements AutoCloseable {
   /// @throws MillraceException ACCESS_DENIED, READ_ONLY, IO_ERROR
   static Optional<HomeLock> acquire(Path file) {
     try {
-      return ProcessLock.take(file).map(lock -> new HomeLock(file, lock));
+      return ProcessLock.tryAcquire(file).map(lock -> new HomeLock(file, lock));
     } catch (IOException e) {
       throw HomeFiles.failure("lock", file, e);
     }

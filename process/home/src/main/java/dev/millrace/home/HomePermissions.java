@@ -21,13 +21,13 @@ import java.util.function.Predicate;
 public final class HomePermissions {
   /// Folders that are not checked, because wrong permissions in them can't be mistaken for
   /// corruption. Unpacked images normally contain read-only files.
-  private static final Set<String> LEFT_OUT =
+  private static final Set<String> UNCHECKED_FOLDERS =
       Set.of("sandbox", "programs", "plugins", "kept-images");
 
   /// Files that a node only reads.
   private static final Set<String> ONLY_READ = Set.of("millrace.toml", "keys/master");
 
-  private static final String REPLACED = "catalog.replaced-";
+  private static final String REPLACED_CATALOG_PREFIX = "catalog.replaced-";
 
   private HomePermissions() {}
 
@@ -41,7 +41,7 @@ public final class HomePermissions {
 
   /// Checks Millrace's own files in a home, and ignores other files that the user keeps there.
   static void checkHome(Path folder) {
-    check(folder, HomeFolderCheck::isOwn);
+    check(folder, HomeFolderCheck::isHomeEntry);
   }
 
   /// Checks the permissions of the files under a folder.
@@ -76,7 +76,9 @@ public final class HomePermissions {
     public FileVisitResult preVisitDirectory(Path visited, BasicFileAttributes attributes)
         throws IOException {
       String name = folder.relativize(visited).toString();
-      if (LEFT_OUT.contains(name) || name.startsWith(REPLACED) || isExcluded(visited)) {
+      if (UNCHECKED_FOLDERS.contains(name)
+          || name.startsWith(REPLACED_CATALOG_PREFIX)
+          || isExcluded(visited)) {
         return FileVisitResult.SKIP_SUBTREE;
       }
       require(visited, AccessMode.READ, AccessMode.WRITE, AccessMode.EXECUTE);

@@ -43,7 +43,7 @@ public final class HomeTime implements Clock {
   /// data expire later.
   private static final long SAVE_INTERVAL_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
-  private static final Pattern FORM =
+  private static final Pattern FILE_PATTERN =
       Pattern.compile(
           "daily N\nsettled N\nahead N\n(?:seen N N N (\\S+) N\n)?".replace("N", "(-?\\d{1,18})"));
   private static final Uptime UNKNOWN = new Uptime("unknown", 0);
@@ -96,12 +96,12 @@ public final class HomeTime implements Clock {
 
   /// Whether the last daily cleanup was at least a day ago. In a home that has never had one, the
   /// first cleanup is due a day after the first call of this method.
-  public boolean dailyIsDue() {
+  public boolean isDailyCleanupDue() {
     return currentMillis() - observe().dailyMillis() >= DAY_MILLIS;
   }
 
   /// Records that the daily cleanup has run, so that the next one is due in a day.
-  public void noteDaily() {
+  public void recordDailyCleanup() {
     synchronized (this) {
       State now = observe();
       state = new State(now.time().latestMillis(), now.time(), now.uptime());
@@ -127,14 +127,14 @@ public final class HomeTime implements Clock {
   public void save() {
     synchronized (saving) {
       State now = observe();
-      if (saved == null || differs(saved, now)) {
+      if (saved == null || needsSaving(saved, now)) {
         DiskThreads.run(() -> HomeFiles.writeAtomically(file, text(now)));
         saved = now;
       }
     }
   }
 
-  private static boolean differs(State saved, State now) {
+  private static boolean needsSaving(State saved, State now) {
     return saved.dailyMillis() != now.dailyMillis()
         || Math.abs(saved.time().jumpMillis() - now.time().jumpMillis())
             > JumpProtectedTime.JITTER_MILLIS
@@ -161,7 +161,7 @@ public final class HomeTime implements Clock {
 
   private static @Nullable State read(Path file) {
     try {
-      Matcher form = FORM.matcher(Files.readString(file));
+      Matcher form = FILE_PATTERN.matcher(Files.readString(file));
       return form.matches() ? parse(form) : fromModificationTime(file);
     } catch (IOException _) {
       return fromModificationTime(file);

@@ -38,9 +38,9 @@ public final class NodeClock implements Clock {
 
   @Override
   public long currentMillis() {
-    long own = machine.currentMillis();
+    long machineMillis = machine.currentMillis();
     Optional<ClockVote> last = vote;
-    return last.isEmpty() ? own : last.get().correct(own, nanoTime());
+    return last.isEmpty() ? machineMillis : last.get().correctedMillis(machineMillis, nanoTime());
   }
 
   @Override

@@ -51,7 +51,7 @@ public record RunningNode(long pid, URI address, Optional<URI> s3) {
   /// Deletes the `node` file that a killed node left behind, so that no command tries to reach that
   /// node. Only the process that has the home open may call this. A file that can't be parsed is
   /// left alone.
-  static void forgetDead(Path folder) {
+  static void deleteStaleFile(Path folder) {
     try {
       if (find(folder).isEmpty()) {
         return;

@@ -189,17 +189,20 @@ public record StartVariables(
       String name = variable.getKey();
       if (name.matches(WEBHOOK + "ENABLE(_.+)?")
           && variable.getValue().matches("(?i)on|true|t|1|enabled")) {
-        String end = name.substring((WEBHOOK + "ENABLE").length());
+        String suffix = name.substring((WEBHOOK + "ENABLE").length());
         unread.remove(name);
         targets.add(
             new SetEventTarget(
-                end.isEmpty() ? "_" : end.substring(1),
-                consume(unread, WEBHOOK + "ENDPOINT" + end)
+                suffix.isEmpty() ? "_" : suffix.substring(1),
+                consume(unread, WEBHOOK + "ENDPOINT" + suffix)
                     .orElseThrow(() ->
                         invalid(
                             name,
-                            "the webhook has no address: also set " + WEBHOOK + "ENDPOINT" + end)),
-                consume(unread, WEBHOOK + "AUTH_TOKEN" + end)));
+                            "the webhook has no address: also set "
+                                + WEBHOOK
+                                + "ENDPOINT"
+                                + suffix)),
+                consume(unread, WEBHOOK + "AUTH_TOKEN" + suffix)));
       }
     }
     return targets;

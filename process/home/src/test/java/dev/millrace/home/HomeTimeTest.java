@@ -67,7 +67,7 @@ final class HomeTimeTest {
     for (Duration jump : List.of(HOUR, DAY, MONTH, DAY)) {
       clock.jump(jump);
       assertThat(open().currentMillis()).isEqualTo(START);
-      assertThat(open().dailyIsDue()).isFalse();
+      assertThat(open().isDailyCleanupDue()).isFalse();
     }
     clock.pass(HOUR);
     assertThat(lag()).isEqualTo(MONTH.plusDays(2));
@@ -82,7 +82,7 @@ final class HomeTimeTest {
     assertThat(lag()).isEqualTo(MONTH);
     clock.pass(HOUR);
     assertThat(lag()).isZero();
-    assertThat(open().dailyIsDue()).isTrue();
+    assertThat(open().isDailyCleanupDue()).isTrue();
   }
 
   @Test
@@ -102,7 +102,7 @@ final class HomeTimeTest {
     clock.pass(DAY);
     long corrected = clock.currentMillis();
     assertThat(open().now().latestMillis()).isEqualTo(corrected);
-    assertThat(open().dailyIsDue()).isFalse();
+    assertThat(open().isDailyCleanupDue()).isFalse();
 
     clock.switchOffFor(Duration.ofDays(-7000));
     open().save();
@@ -115,21 +115,21 @@ final class HomeTimeTest {
   @Test
   void theDailyRoundComesADayAfterTheFirstUseAndAfterEachRound() {
     assertDueInADay();
-    open().noteDaily();
+    open().recordDailyCleanup();
     assertDueInADay();
     clock.switchOffFor(MONTH);
     open().save();
     clock.pass(DAY.minus(HOUR));
-    open().noteDaily();
+    open().recordDailyCleanup();
     assertDueInADay();
   }
 
   private void assertDueInADay() {
-    assertThat(open().dailyIsDue()).isFalse();
+    assertThat(open().isDailyCleanupDue()).isFalse();
     clock.pass(DAY.minusMillis(1));
-    assertThat(open().dailyIsDue()).isFalse();
+    assertThat(open().isDailyCleanupDue()).isFalse();
     clock.pass(Duration.ofMillis(1));
-    assertThat(open().dailyIsDue()).isTrue();
+    assertThat(open().isDailyCleanupDue()).isTrue();
   }
 
   @Test
@@ -138,7 +138,7 @@ final class HomeTimeTest {
     Files.setLastModifiedTime(file, FileTime.fromMillis(START - HOUR.toMillis()));
     assertThat(lag()).isEqualTo(HOUR);
     clock.pass(DAY.minus(HOUR));
-    assertThat(open().dailyIsDue()).isTrue();
+    assertThat(open().isDailyCleanupDue()).isTrue();
   }
 
   @Test

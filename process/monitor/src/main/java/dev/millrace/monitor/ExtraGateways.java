@@ -55,7 +55,7 @@ final class ExtraGateways {
         IntStream.rangeClosed(1, MonitorConfig.MAX_GATEWAYS)
             .mapToObj(number -> folder.resolve("gateway-" + number))
             .toList();
-    this.launcher = launcher.with(Launcher.FREE_PORTS);
+    this.launcher = launcher.withSettings(Launcher.FREE_PORTS);
     this.config = config;
     this.demand = new GatewayDemand(config.fewestGateways(), config.mostGateways());
     this.clock = clock;
@@ -115,7 +115,10 @@ final class ExtraGateways {
 
   private void add() {
     Path home =
-        extraHomes.stream().filter(place -> !homes().contains(place)).findFirst().orElseThrow();
+        extraHomes.stream()
+            .filter(candidate -> !homes().contains(candidate))
+            .findFirst()
+            .orElseThrow();
     List<String> options = new ArrayList<>();
     try (RemoteMillrace millrace = HomeApi.connect(configuredHomes)) {
       options.add(
@@ -132,7 +135,7 @@ final class ExtraGateways {
   }
 
   private void watch(Path home, List<String> options) {
-    nodes.add(new WatchedNode(home, () -> launcher.up(home, options), true));
+    nodes.add(new WatchedNode(home, () -> launcher.startNode(home, options), true));
   }
 
   /// Removes a gateway from the cluster and then stops it. The removal comes first because it can

@@ -41,9 +41,9 @@ record Launcher(String script, Map<String, String> variables, Map<String, String
   }
 
   /// Returns a launcher with more settings, which replace those of the same keys.
-  Launcher with(Map<String, String> more) {
+  Launcher withSettings(Map<String, String> extraSettings) {
     Map<String, String> all = new TreeMap<>(settings);
-    all.putAll(more);
+    all.putAll(extraSettings);
     return new Launcher(script, variables, all);
   }
 
@@ -57,7 +57,7 @@ record Launcher(String script, Map<String, String> variables, Map<String, String
 
   /// Starts a node by running `millrace up` on its home. Throws the same errors as
   /// [ProcessOutputLog#start].
-  ProcessHandle up(Path home, List<String> options) {
+  ProcessHandle startNode(Path home, List<String> options) {
     return new ProcessOutputLog(home).start(command("up", home, options), variables).toHandle();
   }
 }

@@ -173,7 +173,7 @@ final class LocalCluster {
             throw exitedError(processes.monitorFolder(machine));
           }
           return cluster.monitors().stream()
-              .filter(heard -> heard.table().pid() == monitor.pid())
+              .filter(status -> status.table().pid() == monitor.pid())
               .findFirst()
               .orElseThrow(() -> notYet("the monitor of " + machine + " has not reported"));
         }));
@@ -183,7 +183,7 @@ final class LocalCluster {
   private <T> T await(Function<ClusterAdmin, T> call) {
     long silentSinceNanos = clock.nanoTime();
     while (true) {
-      dropEnded();
+      dropExitedNodes();
       try (RemoteMillrace millrace = HomeApi.connect(nodes.keySet())) {
         return call.apply(millrace.admin().cluster());
       } catch (MillraceException e) {
@@ -217,7 +217,7 @@ final class LocalCluster {
 
   /// Drops nodes that have exited. The cluster starts without an existing member that fails, such
   /// as one that was removed, but any other failure is fatal.
-  private void dropEnded() {
+  private void dropExitedNodes() {
     Map.copyOf(nodes)
         .forEach((home, process) -> {
           if (!Processes.isRunning(process)) {

@@ -43,12 +43,14 @@ final class LocalProcesses implements AutoCloseable {
     this.folder = request.home().resolve(NAME);
     Map<String, String> variables =
         Map.of(
-            ParentWatchdog.OWNER,
+            ParentWatchdog.OWNER_PID_VARIABLE,
             Long.toString(ProcessHandle.current().pid()),
             JAVA_OPTIONS,
             jvmOptions(request.nodes()) + " " + context.variable(JAVA_OPTIONS).orElse(""));
     this.launcher =
-        Launcher.of(context, variables).with(Launcher.FREE_PORTS).with(request.settings());
+        Launcher.of(context, variables)
+            .withSettings(Launcher.FREE_PORTS)
+            .withSettings(request.settings());
   }
 
   /// The JVM's options that give a node its share of the machine.
@@ -76,7 +78,7 @@ final class LocalProcesses implements AutoCloseable {
   }
 
   ProcessHandle startNode(Path home, String... options) {
-    return launcher.up(
+    return launcher.startNode(
         home,
         Stream.concat(Stream.of("--label", "machine=" + machine(home)), Stream.of(options))
             .toList());
@@ -107,8 +109,8 @@ final class LocalProcesses implements AutoCloseable {
             .formatted(quoted(folder));
     String command =
         launcher
-            .with(Map.of("monitor.restart-command", restart))
-            .with(request.settings())
+            .withSettings(Map.of("monitor.restart-command", restart))
+            .withSettings(request.settings())
             .command(Monitor.NAME, home, arguments)
             .stream()
             .map(LocalProcesses::quoted)
@@ -125,7 +127,7 @@ final class LocalProcesses implements AutoCloseable {
   }
 
   Optional<ProcessHandle> monitor(String machine) {
-    return Processes.holding(monitorFolder(machine), Monitor.NAME);
+    return Processes.findLockHolder(monitorFolder(machine), Monitor.NAME);
   }
 
   private static String quoted(Object word) {
@@ -139,7 +141,7 @@ final class LocalProcesses implements AutoCloseable {
   public void close() {
     List<ProcessHandle> all = new ArrayList<>();
     machines().forEach(machine -> monitor(machine).ifPresent(all::add));
-    homes().forEach(home -> Processes.holding(home, "up").ifPresent(all::add));
+    homes().forEach(home -> Processes.findLockHolder(home, "up").ifPresent(all::add));
     ProcessHandle.current().children().forEach(all::add);
     Processes.stop(all, STOP_TIMEOUT);
     Processes.kill(all, KILL_TIMEOUT);

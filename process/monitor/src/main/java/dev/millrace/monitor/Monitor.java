@@ -29,8 +29,8 @@ final class Monitor {
   /// The name of the command, and of its folder in the home.
   static final String NAME = "monitor";
 
-  private static final Duration NODES_EVERY = Duration.ofMillis(250);
-  private static final Duration CALLS_EVERY = Duration.ofSeconds(1);
+  private static final Duration NODE_CHECK_INTERVAL = Duration.ofMillis(250);
+  private static final Duration CLUSTER_CALL_INTERVAL = Duration.ofSeconds(1);
 
   /// How long shutdown waits for the leader, and then again for the nodes. A command must exit
   /// within two seconds. A node that needs longer finishes stopping on its own.
@@ -45,7 +45,7 @@ final class Monitor {
 
   /// The epoch of the lease that the leader granted to a sibling for restarting this monitor, or 0
   /// if no sibling started it.
-  private final long startedUnder;
+  private final long restartLeaseEpoch;
 
   private final Clock clock;
   private final List<WatchedNode> nodes = new CopyOnWriteArrayList<>();
@@ -56,11 +56,11 @@ final class Monitor {
     this.request = request;
     this.config =
         ConfigReader.readMonitor(request.home().resolve("millrace.toml"), request.settings());
-    this.launcher = Launcher.of(context, Map.of()).with(request.settings());
+    this.launcher = Launcher.of(context, Map.of()).withSettings(request.settings());
     this.folder = request.home().resolve(NAME);
-    this.startedUnder =
+    this.restartLeaseEpoch =
         context
-            .variable(RestartCommand.LEASE)
+            .variable(RestartCommand.LEASE_VARIABLE)
             .filter(text -> text.matches("[0-9]{1,18}"))
             .map(Long::parseLong)
             .orElse(0L);
@@ -72,7 +72,7 @@ final class Monitor {
   void run(ShutdownSignal shutdown) {
     LogSetup.toFile(folder);
     LogSetup.toStandardError();
-    LOG.info("event=monitor-started nodes={} lease={}", request.nodes().size(), startedUnder);
+    LOG.info("event=monitor-started nodes={} lease={}", request.nodes().size(), restartLeaseEpoch);
     request
         .nodes()
         .forEach(home -> nodes.add(new WatchedNode(home, () -> start(home), request.restart())));
@@ -84,10 +84,10 @@ final class Monitor {
           () ->
               repeat(
                   shutdown,
-                  CALLS_EVERY,
+                  CLUSTER_CALL_INTERVAL,
                   new ExtraGateways(folder, nodes, launcher, config, clock)::step));
     }
-    repeat(shutdown, NODES_EVERY, this::step);
+    repeat(shutdown, NODE_CHECK_INTERVAL, this::step);
     // Let the final report finish first, because the leader may be one of these nodes.
     Waits.uninterrupted(() -> reporter.join(LAST_REPORT_TIMEOUT));
     Processes.stop(
@@ -103,7 +103,7 @@ final class Monitor {
           ErrorCode.NO_SUCH_FILE,
           "folder " + home + ": not a home: mount its disk, or run 'millrace up' on it once");
     }
-    return launcher.up(home, List.of());
+    return launcher.startNode(home, List.of());
   }
 
   private void step() {
@@ -123,11 +123,11 @@ final class Monitor {
                 .map(command -> new RestartCommand(command, new ProcessOutputLog(folder)))
             : Optional.empty();
     try (LeaderClient leader = new LeaderClient(request.nodes(), clock)) {
-      PeerMonitors peerMonitors = new PeerMonitors(leader, restart, startedUnder, clock);
+      PeerMonitors peerMonitors = new PeerMonitors(leader, restart, restartLeaseEpoch, clock);
       long pid = ProcessHandle.current().pid();
       repeat(
           shutdown,
-          CALLS_EVERY,
+          CLUSTER_CALL_INTERVAL,
           () ->
               peerMonitors.step(
                   new ProcessTable(pid, nodes.stream().map(WatchedNode::entry).toList())));

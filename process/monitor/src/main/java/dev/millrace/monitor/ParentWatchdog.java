@@ -9,7 +9,7 @@ import java.util.Optional;
 /// -9`.
 public final class ParentWatchdog {
   /// The variable with the process id of `millrace local`.
-  public static final String OWNER = "MILLRACE_OWNER_PID";
+  public static final String OWNER_PID_VARIABLE = "MILLRACE_OWNER_PID";
 
   private static final Duration POLL = Duration.ofSeconds(1);
 

@@ -41,16 +41,17 @@ final class PeerMonitors {
   private final Leader leader;
   private final Optional<Restart> restart;
   private final Clock clock;
-  private long startedUnder;
-  private long responses;
+  private long restartLeaseEpoch;
+  private long consecutiveResponses;
   private boolean failureLogged;
-  private List<MonitorStatus> silentBefore = List.of();
+  private List<MonitorStatus> previouslySilent = List.of();
 
-  /// @param startedUnder the epoch of the lease under which a sibling started this monitor, or 0
-  PeerMonitors(Leader leader, Optional<Restart> restart, long startedUnder, Clock clock) {
+  /// @param restartLeaseEpoch the epoch of the lease under which a sibling started this monitor, or
+  ///   0
+  PeerMonitors(Leader leader, Optional<Restart> restart, long restartLeaseEpoch, Clock clock) {
     this.leader = leader;
     this.restart = restart;
-    this.startedUnder = startedUnder;
+    this.restartLeaseEpoch = restartLeaseEpoch;
     this.clock = clock;
   }
 
@@ -62,24 +63,24 @@ final class PeerMonitors {
         report(table).stream()
             .filter(sibling -> sibling.state() == MonitorStatus.State.SILENT)
             .toList();
-    if (responses >= SETTLING_RESPONSES && restart.isPresent()) {
+    if (consecutiveResponses >= SETTLING_RESPONSES && restart.isPresent()) {
       // Require two responses in a row, because a leader that was paused sees all monitors as
       // silent.
       silent.stream()
-          .filter(silentBefore::contains)
+          .filter(previouslySilent::contains)
           .forEach(sibling -> acquireLeaseAndRestart(sibling, restart.get()));
     }
-    silentBefore = silent;
+    previouslySilent = silent;
   }
 
   private List<MonitorStatus> report(ProcessTable table) {
     try {
       List<MonitorStatus> siblings =
-          leader.call(MonitorCalls.REPORT, new MonitorCalls.Report(table, startedUnder));
-      if (responses++ == 0) {
+          leader.call(MonitorCalls.REPORT, new MonitorCalls.Report(table, restartLeaseEpoch));
+      if (consecutiveResponses++ == 0) {
         LOG.info("event=monitor-heard siblings={}", siblings.size());
       }
-      startedUnder = 0;
+      restartLeaseEpoch = 0;
       failureLogged = false;
       return siblings;
     } catch (MillraceException e) {
@@ -90,7 +91,7 @@ final class PeerMonitors {
         LOG.info("event=monitor-alone reason=\"{}\"", e.getMessage());
       }
       failureLogged = true;
-      responses = 0;
+      consecutiveResponses = 0;
       return List.of();
     }
   }

@@ -70,15 +70,15 @@ public final class ProcessSupervision implements Supervision {
   @Override
   public List<HomeProcess> processes(Path home) {
     return Stream.of(
-            process(home.resolve(LocalProcesses.NAME), LocalProcesses.NAME),
-            process(home.resolve(Monitor.NAME), Monitor.NAME),
-            process(home, "up"))
+            findProcess(home.resolve(LocalProcesses.NAME), LocalProcesses.NAME),
+            findProcess(home.resolve(Monitor.NAME), Monitor.NAME),
+            findProcess(home, "up"))
         .flatMap(Optional::stream)
         .toList();
   }
 
-  private static Optional<HomeProcess> process(Path folder, String command) {
-    return Processes.holding(folder, command)
+  private static Optional<HomeProcess> findProcess(Path folder, String command) {
+    return Processes.findLockHolder(folder, command)
         .map(found -> {
           Optional<RunningNode> node =
               RunningNode.find(folder).filter(it -> it.pid() == found.pid());
@@ -87,7 +87,7 @@ public final class ProcessSupervision implements Supervision {
               found.pid(),
               node.map(RunningNode::address),
               node.flatMap(RunningNode::s3),
-              Processes.unit(found),
+              Processes.systemdUnit(found),
               LogSetup.file(command.equals(LocalProcesses.NAME) ? folder.resolve("1") : folder));
         });
   }
@@ -117,7 +117,7 @@ public final class ProcessSupervision implements Supervision {
     HomeFiles.makePrivateFolder(home.resolve(command));
     Path file = home.resolve(command).resolve("lock");
     try (ProcessLock _ =
-            ProcessLock.take(file)
+            ProcessLock.tryAcquire(file)
                 .orElseThrow(() ->
                     new MillraceException(
                         ErrorCode.HOME_IN_USE,

@@ -40,7 +40,7 @@ final class Processes {
   }
 
   /// Returns the process that holds a folder's lock, if it is running the given Millrace command.
-  static Optional<ProcessHandle> holding(Path folder, String command) {
+  static Optional<ProcessHandle> findLockHolder(Path folder, String command) {
     return Home.holders(folder).stream()
         .filter(holder -> hasOpen(holder.pid(), folder.resolve("lock")))
         .flatMap(holder -> ProcessHandle.of(holder.pid()).stream())
@@ -50,7 +50,7 @@ final class Processes {
   }
 
   /// Returns the Millrace systemd unit that started a process, if any.
-  static Optional<String> unit(ProcessHandle process) {
+  static Optional<String> systemdUnit(ProcessHandle process) {
     try {
       return UNIT.matcher(Files.readString(procFolder(process.pid()).resolve("cgroup")))
           .results()

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 record RestartCommand(String command, ProcessOutputLog output) implements PeerMonitors.Restart {
   /// The environment variable with the restart lease's epoch, which the new monitor presents to the
   /// leader.
-  static final String LEASE = "MILLRACE_LEASE";
+  static final String LEASE_VARIABLE = "MILLRACE_LEASE";
 
   /// Matches safe machine names and addresses. They are supplied by another machine, so they must
   /// not contain shell metacharacters or look like an option.
@@ -45,7 +45,7 @@ record RestartCommand(String command, ProcessOutputLog output) implements PeerMo
                 sibling.host(),
                 "MILLRACE_RESTARTER",
                 restarter,
-                LEASE,
+                LEASE_VARIABLE,
                 Long.toString(lease.epoch())));
     Thread.ofVirtual()
         .name("millrace-restart")

@@ -16,7 +16,7 @@ final class RestartPolicy {
 
   /// The minimum number of minutes that a crash loop message shows. A shorter loop is rounded up to
   /// this.
-  private static final long LOOP_MINUTES = 2;
+  private static final long MIN_REPORTED_MINUTES = 2;
 
   private final Backoff backoff = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(60));
   private int consecutiveExits;
@@ -24,13 +24,13 @@ final class RestartPolicy {
   private long lastEndNanos;
   private long startNanos;
 
-  void started(long now) {
+  void recordStart(long now) {
     startNanos = now;
   }
 
   /// Records that the process is still running, and resets the delay once it has run for
   /// `STABLE_AFTER`.
-  void running(long now) {
+  void recordStillRunning(long now) {
     if (now - startNanos >= STABLE_AFTER.toNanos()) {
       consecutiveExits = 0;
       backoff.reset();
@@ -38,7 +38,7 @@ final class RestartPolicy {
   }
 
   /// Records that the process has exited, and returns the pause before the next start.
-  Duration ended(long now) {
+  Duration recordExit(long now) {
     if (consecutiveExits++ == 0) {
       firstEndNanos = now;
     }
@@ -47,7 +47,7 @@ final class RestartPolicy {
     return backoff.pause();
   }
 
-  boolean due(long now) {
+  boolean isRestartDue(long now) {
     return backoff.isDue(now);
   }
 
@@ -58,6 +58,10 @@ final class RestartPolicy {
     return consecutiveExits < CRASH_LOOP_EXITS
         ? Optional.empty()
         : Optional.of(
-            "crash loop: " + consecutiveExits + " in " + Math.max(LOOP_MINUTES, minutes) + " min");
+            "crash loop: "
+                + consecutiveExits
+                + " in "
+                + Math.max(MIN_REPORTED_MINUTES, minutes)
+                + " min");
   }
 }

@@ -26,7 +26,7 @@ final class WatchedNode {
   private final RestartPolicy policy = new RestartPolicy();
 
   @GuardedBy("this")
-  private boolean restart;
+  private boolean restartEnabled;
 
   @GuardedBy("this")
   private @Nullable ProcessHandle process;
@@ -40,12 +40,12 @@ final class WatchedNode {
   /// Creates the supervisor of one node.
   ///
   /// @param starter starts a new node process
-  /// @param restart false to only adopt running processes, and never start one
-  WatchedNode(Path home, Supplier<ProcessHandle> starter, boolean restart) {
+  /// @param restartEnabled false to only adopt running processes, and never start one
+  WatchedNode(Path home, Supplier<ProcessHandle> starter, boolean restartEnabled) {
     this.home = home;
     this.output = new ProcessOutputLog(home);
     this.starter = starter;
-    this.restart = restart;
+    this.restartEnabled = restartEnabled;
   }
 
   Path home() {
@@ -58,35 +58,35 @@ final class WatchedNode {
       try {
         adoptOrStart(nowNanos);
       } catch (MillraceException e) {
-        ended(nowNanos, String.valueOf(e.getMessage()));
+        handleExit(nowNanos, String.valueOf(e.getMessage()));
       }
       return;
     }
     if (Processes.isRunning(process)) {
-      policy.running(nowNanos);
+      policy.recordStillRunning(nowNanos);
     } else {
-      ended(nowNanos, "last line " + output.lastLine());
+      handleExit(nowNanos, "last line " + output.lastLine());
     }
     output.truncateIfTooLarge();
   }
 
   @GuardedBy("this")
   private void adoptOrStart(long nowNanos) {
-    Optional<ProcessHandle> running = Processes.holding(home, "up");
-    if (running.isPresent() || (restart && policy.due(nowNanos))) {
+    Optional<ProcessHandle> running = Processes.findLockHolder(home, "up");
+    if (running.isPresent() || (restartEnabled && policy.isRestartDue(nowNanos))) {
       process = running.orElseGet(starter);
       starts++;
-      policy.started(nowNanos);
+      policy.recordStart(nowNanos);
       LOG.info(
           "event=node-watched home={} pid={} adopted={}", home, process.pid(), running.isPresent());
     }
   }
 
   @GuardedBy("this")
-  private void ended(long nowNanos, String how) {
+  private void handleExit(long nowNanos, String reason) {
     process = null;
-    lastExitReason = how;
-    Duration pause = policy.ended(nowNanos);
+    lastExitReason = reason;
+    Duration pause = policy.recordExit(nowNanos);
     ProcessTable.Entry entry = entry();
     if (entry.state() == State.LOOPING) {
       LOG.error(
@@ -98,20 +98,20 @@ final class WatchedNode {
       LOG.warn(
           "event=node-ended home={} restart={} pause-seconds={} reason=\"{}\"",
           home,
-          restart,
+          restartEnabled,
           pause.toSeconds(),
-          how);
+          reason);
     }
   }
 
   synchronized ProcessTable.Entry entry() {
     Optional<String> loop = policy.crashLoopMessage();
-    if (restart && loop.isPresent()) {
+    if (restartEnabled && loop.isPresent()) {
       return entry(State.LOOPING, loop.get() + ": " + lastExitReason);
     }
     return process != null
         ? entry(State.RUNNING, "")
-        : entry(restart ? State.WAITING : State.DOWN, lastExitReason);
+        : entry(restartEnabled ? State.WAITING : State.DOWN, lastExitReason);
   }
 
   @GuardedBy("this")
@@ -124,7 +124,7 @@ final class WatchedNode {
   ///
   /// @return the process that the caller must stop
   synchronized Optional<ProcessHandle> release() {
-    restart = false;
+    restartEnabled = false;
     return Optional.ofNullable(process);
   }
 }

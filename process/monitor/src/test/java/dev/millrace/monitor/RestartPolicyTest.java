@@ -12,17 +12,17 @@ final class RestartPolicyTest {
   private long now = -TimeUnit.SECONDS.toNanos(10);
 
   private long crash() {
-    policy.started(now);
-    Duration pause = policy.ended(now);
+    policy.recordStart(now);
+    Duration pause = policy.recordExit(now);
     now += pause.toNanos();
-    assertThat(policy.due(now - 1)).isFalse();
-    assertThat(policy.due(now)).isTrue();
+    assertThat(policy.isRestartDue(now - 1)).isFalse();
+    assertThat(policy.isRestartDue(now)).isTrue();
     return pause.toSeconds();
   }
 
   @Test
   void pausesDoubleUpToAMinuteAndALoopStaysOne() {
-    assertThat(policy.due(now)).isTrue();
+    assertThat(policy.isRestartDue(now)).isTrue();
     assertThat(Stream.generate(this::crash).limit(10))
         .containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 60L, 60L, 60L, 60L);
     assertThat(policy.crashLoopMessage()).contains("crash loop: 10 in 5 min");
@@ -33,11 +33,11 @@ final class RestartPolicyTest {
     while (policy.crashLoopMessage().isEmpty()) {
       crash();
     }
-    policy.started(now);
+    policy.recordStart(now);
     now += RestartPolicy.STABLE_AFTER.toNanos();
-    policy.running(now - 1);
+    policy.recordStillRunning(now - 1);
     assertThat(policy.crashLoopMessage()).isPresent();
-    policy.running(now);
+    policy.recordStillRunning(now);
     assertThat(policy.crashLoopMessage()).isEmpty();
     assertThat(crash()).isOne();
   }

@@ -45,7 +45,7 @@ final class WatchedNodeTest {
   @Test
   void aStartThatFailsCountsAsAnEnd() {
     Launcher missing = new Launcher(home.resolve("missing").toString(), Map.of(), Map.of());
-    WatchedNode node = new WatchedNode(home, () -> missing.up(home, List.of()), true);
+    WatchedNode node = new WatchedNode(home, () -> missing.startNode(home, List.of()), true);
     runFor(node, 60);
     assertThat(node.entry().note()).startsWith("crash loop: 6 in 2 min: cannot start");
   }

@@ -53,7 +53,7 @@ public record AnalysedFiles(Catalog catalog) {
   ///
   /// @param recorded the names of the first inputs according to the analysis record, which also
   ///   tracks renames done by copying
-  List<AnalysedFile> of(JobId id, List<Input> recorded) {
+  List<AnalysedFile> inputsOf(JobId id, List<Input> recorded) {
     var versions = new UncheckedVersionLookup(catalog);
     Optional<Job> job =
         versions.job(id).map(it -> it.reusedFrom().flatMap(versions::job).orElse(it));
@@ -67,17 +67,17 @@ public record AnalysedFiles(Catalog catalog) {
     List<ObjectRef> inputs = job.get().spec().inputs();
     List<AnalysedFile> files = new ArrayList<>();
     for (ObjectRef input : inputs) {
-      ObjectRef present;
+      ObjectRef current;
       if (files.size() < recorded.size()) {
-        Input named = recorded.get(files.size());
-        present = new ObjectRef(named.bucket(), named.key(), input.version());
+        Input recordedInput = recorded.get(files.size());
+        current = new ObjectRef(recordedInput.bucket(), recordedInput.key(), input.version());
       } else {
-        present = MoveRecord.present(catalog::query, input);
-        if (present.equals(input) && !files.isEmpty()) {
-          present = guessMovedName(input, inputs.getFirst(), files.getFirst().version());
+        current = MoveRecord.present(catalog::query, input);
+        if (current.equals(input) && !files.isEmpty()) {
+          current = guessMovedName(input, inputs.getFirst(), files.getFirst().version());
         }
       }
-      files.add(new AnalysedFile(present, input.version().map(contents::get)));
+      files.add(new AnalysedFile(current, input.version().map(contents::get)));
     }
     return files;
   }

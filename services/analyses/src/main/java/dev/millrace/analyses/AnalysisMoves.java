@@ -91,14 +91,14 @@ public final class AnalysisMoves implements MoveParticipant {
   /// Returns a warning if an analysis result may stay behind when its file is moved.
   private Optional<String> leftBehindWarning(Move move, FileAnalysis analysis) {
     KeyScope result = analysis.result();
-    if (move.target(analysis.mainFile()).filter(to -> !isSkipped(move, to)).isEmpty()
+    if (move.newNameOf(analysis.mainFile()).filter(to -> !isSkipped(move, to)).isEmpty()
         || !hasFiles(result)) {
       return Optional.empty();
     }
     String stays =
         "will remain at %s, where people can still read its rows."
             .formatted(Text.printable(result.toString()));
-    Optional<KeyScope> target = move.target(result);
+    Optional<KeyScope> target = move.newNameOf(result);
     if (target.isEmpty()) {
       return result.equals(resultBeside(analysis.mainFile()))
           ? Optional.of("An analysis can’t be moved with its file, and " + stays)
@@ -116,7 +116,7 @@ public final class AnalysisMoves implements MoveParticipant {
   }
 
   private boolean hasFiles(KeyScope scope) {
-    return versions.current(scope).findAny().isPresent();
+    return versions.currentVersions(scope).findAny().isPresent();
   }
 
   /// Returns the job that produced the report in a folder.
@@ -136,7 +136,7 @@ public final class AnalysisMoves implements MoveParticipant {
       return;
     }
     versions
-        .current(to)
+        .currentVersions(to)
         .filter(it -> producer(it.in(to.bucket())).equals(replaced))
         .filter(it -> !hasFiles(KeyScope.of(to.bucket(), it.key()).moved(to, from)))
         .forEach(it -> {
@@ -178,7 +178,7 @@ public final class AnalysisMoves implements MoveParticipant {
       affectedAnalyses(move)
           .map(FileAnalysis::result)
           .forEach(from ->
-              move.target(from)
+              move.newNameOf(from)
                   .ifPresent(to -> deleteSurplus(move.callerWithAllPermissions(), from, to)));
     }
   }
@@ -204,7 +204,7 @@ public final class AnalysisMoves implements MoveParticipant {
   }
 
   @Override
-  public List<RecordChange> follow(Move move, List<MovedKey> keys) {
+  public List<RecordChange> changesForBatch(Move move, List<MovedKey> keys) {
     var records = new Records(catalog);
     return move.sources().stream().anyMatch(source -> FileAnalyses.mayExist(records, source))
         ? analyses.changesForMove(move, keys)

@@ -115,7 +115,7 @@ public final class AnalysisRecords {
                         "",
                         detail == FindingDetail.DETAILS ? Optional.of("") : Optional.empty(),
                         List.of())))
-            .withEarlier(recomputed ? alreadyKnown(request) : Optional.empty()),
+            .withEarlier(recomputed ? previouslyReportedFindings(request) : Optional.empty()),
         recomputed ? Priority.LOW : Priority.NORMAL);
   }
 
@@ -123,7 +123,7 @@ public final class AnalysisRecords {
   /// so that they aren't reported again. If that result's review is pending or closed, or its
   /// notification hasn't been sent yet, returns the findings that the review inherited from its own
   /// predecessor instead.
-  private Optional<Review.Earlier> alreadyKnown(AnalysisOperations.Start request) {
+  private Optional<Review.Earlier> previouslyReportedFindings(AnalysisOperations.Start request) {
     Review review =
         records
             .get(KIND, request.bucket() + "/" + request.path())
@@ -160,7 +160,7 @@ public final class AnalysisRecords {
     TemplateRecords.requireFormat(records, template);
 
     // Release 0.3 would not delete the index entries of a review.
-    boolean reviewsSupported = records.inForce(FeatureFormat.MOVES);
+    boolean reviewsSupported = records.isFormatEnabled(FeatureFormat.MOVES);
     JobProgress progress =
         jobs.submit(
             Analyses.job(
@@ -200,7 +200,7 @@ public final class AnalysisRecords {
   /// Returns the job's overwrite mode. Files saved while the analysis runs are kept, except for the
   /// output of the analysis that it replaces, which may still be running.
   private Optional<Overwrite> overwrite(AnalysisOperations.Start request) {
-    if (!records.inForce(FeatureFormat.RELEASE_07)) {
+    if (!records.isFormatEnabled(FeatureFormat.RELEASE_07)) {
       return Optional.empty();
     }
     Optional<JobId> earlier =
@@ -213,14 +213,15 @@ public final class AnalysisRecords {
   private void closeInconclusiveReviews(StoredAnalysis started) {
     List<String> terms =
         Stream.of(Review.Status.QUESTION, Review.Status.FAILED, Review.Status.NOT_JUDGED)
-            .map(status -> StoredAnalysis.openTerm(status) + FileIndex.term(started.input(0)))
+            .map(status ->
+                StoredAnalysis.openReviewTermPrefix(status) + FileIndex.term(started.input(0)))
             .toList();
     byFile
         .index()
-        .first(terms, PAGE)
+        .findWithoutBuilding(terms, PAGE)
         .filter(row -> !row.value().job().equals(started.job()))
         .forEach(row -> {
-          var _ = byFile.store(row, row.value().with(Review.CLOSED));
+          var _ = byFile.tryUpdate(row, row.value().with(Review.CLOSED));
         });
   }
 
@@ -342,7 +343,7 @@ public final class AnalysisRecords {
     }
     cancel(analysis);
     deleteResult(caller, analysis, Set.of());
-    byFile.forget(analysis.result(), analysis.job());
+    byFile.forget(analysis.resultFolder(), analysis.job());
   }
 
   private void cancel(StoredAnalysis analysis) {
@@ -354,7 +355,8 @@ public final class AnalysisRecords {
   private void deleteResult(Caller caller, StoredAnalysis analysis, Set<JobId> except) {
     String folder = analysis.path() + "/";
     Files files = guard.files(caller);
-    for (StoredSource file : StoredSource.under(engine.files(), analysis.bucket(), folder)) {
+    for (StoredSource file :
+        StoredSource.listWithPrefix(engine.files(), analysis.bucket(), folder)) {
       ObjectRef ref = file.ref();
       if (ref.key()
               .value()

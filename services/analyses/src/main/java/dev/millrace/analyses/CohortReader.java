@@ -27,7 +27,7 @@ import java.util.Optional;
 public final class CohortReader {
   /// The maximum number of vital signs in one response, over all patients. Each takes about 1 KiB
   /// of memory.
-  private static final int MAX_SIGNS = 50_000;
+  private static final int MAX_VITAL_SIGNS = 50_000;
 
   private final Guard guard;
   private final Audit audit;
@@ -53,16 +53,17 @@ public final class CohortReader {
     }
     Map<String, RecordingSummary> byResult = new LinkedHashMap<>();
     Map<String, String> folders = new LinkedHashMap<>();
-    int signCount = 0;
+    int vitalSignCount = 0;
     int processedCount = 0;
-    while (processedCount < request.results().size() && signCount < MAX_SIGNS) {
+    while (processedCount < request.results().size() && vitalSignCount < MAX_VITAL_SIGNS) {
       OfResult result = request.results().get(processedCount++);
       Optional<RecordingSummary> summary = summary(caller, result);
       if (summary.isPresent()) {
         String resultPath = result.bucket() + "/" + result.path();
         byResult.put(resultPath, summary.get());
         folders.merge(result.bucket().value(), resultPath + "/", CohortReader::sharedFolder);
-        signCount += summary.get().persons().stream().mapToInt(one -> 1 + one.signs().size()).sum();
+        vitalSignCount +=
+            summary.get().persons().stream().mapToInt(one -> 1 + one.signs().size()).sum();
       }
     }
 
@@ -85,7 +86,8 @@ public final class CohortReader {
   private Optional<RecordingSummary> read(OfResult result) {
     try {
       Report report = Analyses.report(engine.files(), result.bucket(), result.path().value());
-      RecordingSummary summary = Summaries.of(report, Analyses.isStale(engine.files(), report));
+      RecordingSummary summary =
+          Summaries.of(report, Analyses.hasScriptChanged(engine.files(), report));
       boolean outdated =
           recordingResults
               .analyses()

@@ -54,8 +54,8 @@ public final class FileAnalyses {
             records,
             StoredAnalysis.KIND,
             StoredAnalysis.BY_FILE,
-            StoredAnalysis::terms,
-            this::withContents);
+            StoredAnalysis::indexTerms,
+            this::withContentTags);
   }
 
   FileIndex<StoredAnalysis> index() {
@@ -69,7 +69,7 @@ public final class FileAnalyses {
 
   /// Returns the analyses that have their result or an input within a scope.
   public List<FileAnalysis> within(KeyScope scope) {
-    return index.find(List.of(FileIndex.within(scope))).stream()
+    return index.find(List.of(FileIndex.termPrefix(scope))).stream()
         .map(FileAnalyses::summary)
         .toList();
   }
@@ -90,15 +90,15 @@ public final class FileAnalyses {
   }
 
   private static FileAnalysis summary(Row<StoredAnalysis> row) {
-    return new FileAnalysis(row.value().input(0), row.value().result(), row.value().job());
+    return new FileAnalysis(row.value().input(0), row.value().resultFolder(), row.value().job());
   }
 
   /// Stores a record, and returns the one that it replaces.
   Optional<StoredAnalysis> put(StoredAnalysis analysis) {
-    StoredAnalysis whole = withContents(analysis);
+    StoredAnalysis withTags = withContentTags(analysis);
     return Records.retrying(() -> {
-      Optional<Row<StoredAnalysis>> earlier = records.get(StoredAnalysis.KIND, whole.key());
-      records.change(index.write(earlier, whole.key(), whole));
+      Optional<Row<StoredAnalysis>> earlier = records.get(StoredAnalysis.KIND, withTags.key());
+      records.change(index.write(earlier, withTags.key(), withTags));
       return earlier.map(Row::value);
     });
   }
@@ -117,7 +117,7 @@ public final class FileAnalyses {
 
   /// Fills in the content tags of the inputs from the job record. Only the job knows the exact
   /// versions of inputs that were specified without one.
-  private StoredAnalysis withContents(StoredAnalysis analysis) {
+  private StoredAnalysis withContentTags(StoredAnalysis analysis) {
     if (!analysis.contents().isEmpty()) {
       return analysis;
     }
@@ -142,7 +142,7 @@ public final class FileAnalyses {
     List<Input> inputs = new ArrayList<>(analysis.inputs());
     List<ContentTag> contents = new ArrayList<>(analysis.contents());
     new AnalysedFiles(versions.catalog())
-        .of(analysis.job(), analysis.inputs()).stream()
+        .inputsOf(analysis.job(), analysis.inputs()).stream()
             .skip(inputs.size())
             .forEach(file -> {
               ObjectRef ref = file.version();
@@ -166,7 +166,7 @@ public final class FileAnalyses {
     return versions
         .find(ObjectRef.current(result.bucket(), new ObjectKey(result.path() + Report.FILE)))
         .flatMap(report -> report.stored().producer())
-        .filter(job -> files.anyReplaced(files.of(job, recorded), result))
+        .filter(job -> files.anyReplaced(files.inputsOf(job, recorded), result))
         .isPresent();
   }
 
@@ -181,7 +181,7 @@ public final class FileAnalyses {
   /// An analysis that read the same content under another name may reveal that the file was
   /// renamed. Its record is then updated.
   ///
-  /// @param mayChange tests whether the record for a given result folder may be updated
+  /// @param isTemporary tests whether the record for a given result folder may be updated
   List<StoredAnalysis> of(KeyScope file, ContentTag content, Predicate<KeyScope> mayChange) {
     List<StoredAnalysis> found = new ArrayList<>();
     for (Row<StoredAnalysis> row : index.find(List.of(FileIndex.term(content)))) {
@@ -192,9 +192,9 @@ public final class FileAnalyses {
               .allMatch(i ->
                   findWithContent(rename.of(analysis.input(i)), analysis.contents().get(i))
                       .isPresent())) {
-        StoredAnalysis present = followRename(row, rename, mayChange);
-        if (isStillValid(present)) {
-          found.add(present);
+        StoredAnalysis updated = followRename(row, rename, mayChange);
+        if (isStillValid(updated)) {
+          found.add(updated);
         }
       }
     }
@@ -208,7 +208,7 @@ public final class FileAnalyses {
   /// Returns whether the analysis is still valid: either its result is in place, or its job hasn't
   /// succeeded. A different result may have been moved into its folder.
   boolean isStillValid(StoredAnalysis analysis) {
-    return hasResult(analysis, analysis.result())
+    return hasResult(analysis, analysis.resultFolder())
         || versions
             .job(analysis.job())
             .filter(job -> job.state() != JobState.SUCCEEDED)
@@ -230,12 +230,12 @@ public final class FileAnalyses {
     List<RecordChange> changes = new ArrayList<>();
     for (Row<StoredAnalysis> row : index.find(terms)) {
       StoredAnalysis before = row.value();
-      var report = new KeyScope(before.bucket(), before.result().path() + Report.FILE);
+      var report = new KeyScope(before.bucket(), before.resultFolder().path() + Report.FILE);
       Optional<KeyScope> result =
           Optional.ofNullable(byName.get(report))
               .map(key -> folderOf(key.to()))
               .or(() ->
-                  move.target(before.result())
+                  move.newNameOf(before.resultFolder())
                       .filter(to ->
                           byName.containsKey(before.input(0))
                               && versions.isVacant(report)
@@ -270,9 +270,9 @@ public final class FileAnalyses {
 
   /// Updates the records whose inputs or results have moved from `from` to `to`.
   ///
-  /// @param mayChange tests whether the record for a given result may be changed
+  /// @param isTemporary tests whether the record for a given result may be changed
   void followRename(KeyScope from, KeyScope to, Predicate<KeyScope> mayChange) {
-    for (Row<StoredAnalysis> row : index.find(List.of(FileIndex.within(from)))) {
+    for (Row<StoredAnalysis> row : index.find(List.of(FileIndex.termPrefix(from)))) {
       var _ = followRename(row, new Rename(from, to), mayChange);
     }
   }
@@ -298,20 +298,22 @@ public final class FileAnalyses {
                 inputs.get(i).name()));
       }
     }
-    KeyScope moved = rename.of(before.result());
+    KeyScope moved = rename.of(before.resultFolder());
     boolean resultMoved =
-        !moved.path().isEmpty() && !hasResult(before, before.result()) && hasResult(before, moved);
+        !moved.path().isEmpty()
+            && !hasResult(before, before.resultFolder())
+            && hasResult(before, moved);
     StoredAnalysis after =
         (resultMoved ? before.withResultFolder(moved) : before).with(inputs, before.contents());
-    if (!after.equals(before) && mayChange.test(after.result())) {
+    if (!after.equals(before) && mayChange.test(after.resultFolder())) {
       // If this fails, the next lookup of the file detects the rename again.
-      var _ = store(row, after);
+      var _ = tryUpdate(row, after);
     }
     return after;
   }
 
   /// Updates a record. Returns false if it was changed concurrently, or if the disks are full.
-  boolean store(Row<StoredAnalysis> before, StoredAnalysis after) {
+  boolean tryUpdate(Row<StoredAnalysis> before, StoredAnalysis after) {
     return Failures.tolerating(
         Set.of(ErrorCode.PRECONDITION_FAILED, ErrorCode.DISK_FULL),
         () -> records.change(index.write(Optional.of(before), after.key(), after)));

@@ -44,7 +44,7 @@ public record FindingMessages(
     List<StoredAnalysis> due = new ArrayList<>();
     analyses
         .index()
-        .first(List.of(StoredAnalysis.MESSAGE_DUE_TERM), MAX_INDEX_ENTRIES)
+        .findWithoutBuilding(List.of(StoredAnalysis.MESSAGE_DUE_TERM), MAX_INDEX_ENTRIES)
         .filter(row -> !message(row.value()).sent().contains(channelName))
         .limit(MAX_FINDINGS_PER_CALL)
         .forEach(row -> {
@@ -105,7 +105,7 @@ public record FindingMessages(
       Optional<Row<StoredAnalysis>> row =
           analyses
               .index()
-              .first(List.of(StoredAnalysis.jobTerm(analysis.job())), 1)
+              .findWithoutBuilding(List.of(StoredAnalysis.jobTerm(analysis.job())), 1)
               .filter(it -> it.value().review().orElseThrow().isMessageDue())
               .findAny();
       row.map(Row::value)

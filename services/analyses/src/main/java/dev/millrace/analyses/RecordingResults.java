@@ -83,7 +83,7 @@ public record RecordingResults(
 
   /// Returns the newest analysis of a recording's main file, provided that its report exists.
   Optional<StoredAnalysis> withReport(Caller caller, KeyScope file) {
-    return find(caller, file).filter(one -> analyses.hasResult(one, one.result()));
+    return find(caller, file).filter(one -> analyses.hasResult(one, one.resultFolder()));
   }
 
   private UseOperations.Analysed findAll(Caller caller, UseOperations.OfFiles request) {
@@ -123,7 +123,7 @@ public record RecordingResults(
         withReport(caller, recording)
             .flatMap(one ->
                 READABLE.matcher(request.file()).matches()
-                    ? analyses.resultFile(one, one.result(), request.file())
+                    ? analyses.resultFile(one, one.resultFolder(), request.file())
                     : Optional.empty())
             .orElseThrow(() ->
                 new MillraceException(

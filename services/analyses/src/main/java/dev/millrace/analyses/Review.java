@@ -64,13 +64,13 @@ record Review(
   record Message(String rule, String origin, Optional<String> details, List<String> sent) {}
 
   /// Whether the analysis is still listed as needing attention.
-  boolean open() {
+  boolean needsAttention() {
     return standing != Status.CLOSED && seen.isEmpty();
   }
 
   /// Returns whether the notification is ready to be sent.
   boolean isMessageDue() {
-    return open() && standing != Status.PENDING && message.isPresent();
+    return needsAttention() && standing != Status.PENDING && message.isPresent();
   }
 
   Review with(Optional<Message> other) {

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 public final class Reviewer {
   /// The age at which a review is closed if the analysis comes from an earlier release or has lost
   /// its result.
-  private static final Duration RECENT = Duration.ofDays(30);
+  private static final Duration MAX_RECENT_AGE = Duration.ofDays(30);
 
   /// The maximum number of records that one step reads.
   private static final int STEP_RECORDS = 200;
@@ -71,13 +71,13 @@ public final class Reviewer {
       return;
     }
     if (!records.any(StoredAnalysis.BY_FILE, BACKFILL_DONE_KEY)
-        && records.inForce(FeatureFormat.MOVES)) {
+        && records.isFormatEnabled(FeatureFormat.MOVES)) {
       backfillReviews();
     }
     var page =
         records.list(
             StoredAnalysis.BY_FILE,
-            StoredAnalysis.openTerm(Status.PENDING),
+            StoredAnalysis.openReviewTermPrefix(Status.PENDING),
             pendingCursor,
             STEP_RECORDS);
     pendingCursor = next(page);
@@ -102,7 +102,7 @@ public final class Reviewer {
     for (Row<StoredAnalysis> row : page.entries()) {
       if (row.value().review().isEmpty()) {
         allStored &=
-            analyses.store(
+            analyses.tryUpdate(
                 row, row.value().with(isRecent(row.value()) ? Review.PENDING : Review.CLOSED));
       }
     }
@@ -120,7 +120,7 @@ public final class Reviewer {
 
   /// Whether the analysis started within the last 30 days.
   private boolean isRecent(StoredAnalysis analysis) {
-    return clock.currentMillis() - analysis.startedMillis() < RECENT.toMillis();
+    return clock.currentMillis() - analysis.startedMillis() < MAX_RECENT_AGE.toMillis();
   }
 
   /// Reads the job and the report, and updates the review if it has changed. Returns empty until
@@ -134,7 +134,7 @@ public final class Reviewer {
         .flatMap(before ->
             nextReview(analysis, before, analysisSummary).filter(it -> !it.equals(before)))
         .ifPresent(after -> {
-          var _ = analyses.store(row, analysis.with(after));
+          var _ = analyses.tryUpdate(row, analysis.with(after));
         });
     return analysisSummary;
   }
@@ -143,7 +143,7 @@ public final class Reviewer {
   /// be restored from the trash.
   void closeIfOld(Row<StoredAnalysis> row) {
     if (!isRecent(row.value())) {
-      var _ = analyses.store(row, row.value().with(Review.CLOSED));
+      var _ = analyses.tryUpdate(row, row.value().with(Review.CLOSED));
     }
   }
 
@@ -153,11 +153,12 @@ public final class Reviewer {
       StoredAnalysis analysis, Review before, Optional<AnalysisSummary> analysisSummary) {
     Status status = analysisSummary.map(AnalysisSummary::standing).orElse(Status.PENDING);
     double priority = analysisSummary.map(AnalysisSummary::priority).orElse(0.0);
-    Optional<Review.Earlier> known =
+    Optional<Review.Earlier> matchingEarlier =
         before.earlier().filter(earlier -> analysisSummary.filter(earlier::covers).isPresent());
-    if (known.isPresent()) {
+    if (matchingEarlier.isPresent()) {
       return Optional.of(
-          new Review(status, priority, before.seen().or(known.get()::seen), Optional.empty()));
+          new Review(
+              status, priority, before.seen().or(matchingEarlier.get()::seen), Optional.empty()));
     }
     var after =
         new Review(
@@ -171,7 +172,7 @@ public final class Reviewer {
     if (analysisSummary.isEmpty() || after.message().isEmpty() || status == before.standing()) {
       return Optional.of(after);
     }
-    Message asked = after.message().get();
+    Message requested = after.message().get();
     String details =
         Text.printable(analysis.input(0) + ": " + analysisSummary.get().text(), TEXT_CHARACTERS);
     return publicUrl
@@ -180,7 +181,10 @@ public final class Reviewer {
             after.with(
                 Optional.of(
                     new Message(
-                        asked.rule(), origin, asked.details().map(_ -> details), List.of()))));
+                        requested.rule(),
+                        origin,
+                        requested.details().map(_ -> details),
+                        List.of()))));
   }
 
   private Optional<AnalysisSummary> analysisSummary(StoredAnalysis analysis) {
@@ -201,7 +205,7 @@ public final class Reviewer {
 
   private AnalysisSummary ofReport(StoredAnalysis analysis) {
     try {
-      return analyses.hasResult(analysis, analysis.result())
+      return analyses.hasResult(analysis, analysis.resultFolder())
           ? AnalysisSummary.of(
               Analyses.report(engine.files(), analysis.bucket(), analysis.path().value()))
           : AnalysisSummary.failed("its report was deleted or replaced");

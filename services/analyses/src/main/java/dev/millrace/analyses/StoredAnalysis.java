@@ -47,7 +47,7 @@ record StoredAnalysis(
 
   /// Returns the prefix of the index terms for open reviews with a given status. The name of the
   /// result or of the main file follows it.
-  static String openTerm(Review.Status status) {
+  static String openReviewTermPrefix(Review.Status status) {
     return "?" + status + " ";
   }
 
@@ -59,7 +59,7 @@ record StoredAnalysis(
     return bucket + "/" + path;
   }
 
-  KeyScope result() {
+  KeyScope resultFolder() {
     return new KeyScope(bucket, path + "/");
   }
 
@@ -78,15 +78,15 @@ record StoredAnalysis(
   /// inputs and the content of its main file. An analysis with a review is also indexed by its job,
   /// by its status while the review is open, and by `MESSAGE_DUE_TERM` while its message is waiting
   /// to be sent.
-  List<String> terms() {
-    List<String> terms = new ArrayList<>(List.of(FileIndex.term(result())));
+  List<String> indexTerms() {
+    List<String> terms = new ArrayList<>(List.of(FileIndex.term(resultFolder())));
     inputs.forEach(input -> terms.add(FileIndex.term(KeyScope.of(input.bucket(), input.key()))));
     contents.stream().limit(1).map(FileIndex::term).forEach(terms::add);
     review.ifPresent(it -> {
       terms.add(jobTerm(job));
-      if (it.open()) {
-        Stream.of(result(), input(0))
-            .forEach(name -> terms.add(openTerm(it.standing()) + FileIndex.term(name)));
+      if (it.needsAttention()) {
+        Stream.of(resultFolder(), input(0))
+            .forEach(name -> terms.add(openReviewTermPrefix(it.standing()) + FileIndex.term(name)));
       }
       if (it.isMessageDue()) {
         terms.add(MESSAGE_DUE_TERM);

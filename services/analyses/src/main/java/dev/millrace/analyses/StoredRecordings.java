@@ -25,7 +25,7 @@ final class StoredRecordings {
   static FoundRecordings find(Files files, FindRecordings request) {
     Template template = BuiltIn.fromNameOrJson(request.template());
     for (Map.Entry<String, String> answer : request.answers().entrySet()) {
-      template = template.answer(answer.getKey(), answer.getValue());
+      template = template.withAnswer(answer.getKey(), answer.getValue());
     }
     var recordings = new Recordings();
     if (request.path().isEmpty() || request.path().endsWith("/")) {
@@ -38,13 +38,13 @@ final class StoredRecordings {
     }
     Map<String, Integer> templates = new LinkedHashMap<>();
     List<FoundRecording> found = new ArrayList<>();
-    for (Recordings.Found one : recordings.found()) {
+    for (Recordings.Found one : recordings.list()) {
       found.add(
           new FoundRecording(
               one.name(),
               one.files().stream().map(file -> ((StoredSource) file).input()).toList(),
               templates.computeIfAbsent(
-                  TemplateJson.argument(one.template(template)), _ -> templates.size())));
+                  TemplateJson.toJobArgument(one.template(template)), _ -> templates.size())));
     }
     return new FoundRecordings(found, List.copyOf(templates.keySet()), recordings.leftOut());
   }

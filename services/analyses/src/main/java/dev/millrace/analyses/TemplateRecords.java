@@ -105,7 +105,7 @@ public final class TemplateRecords {
             TemplateJson.compact(template));
     records.change(
         before.map(row -> KIND.replace(row, added)).orElseGet(() -> KIND.create(key, added)),
-        audit.entry(caller, "add-template", name));
+        audit.entryAsChange(caller, "add-template", name));
     return added;
   }
 
@@ -118,7 +118,7 @@ public final class TemplateRecords {
           "template '%s': not one of yours: run 'millrace templates ls' to list them"
               .formatted(Text.printable(name)));
     }
-    records.change(KIND.delete(key), audit.entry(caller, "remove-template", name));
+    records.change(KIND.delete(key), audit.entryAsChange(caller, "remove-template", name));
   }
 
   private static void refuseBuiltIn(String name) {

@@ -90,13 +90,14 @@ public record UnreviewedAnalyses(
   public Items list(Caller caller, Set<String> personallySeenIds) {
     // The [Reviewer]'s background task would also review these pending analyses, but slightly
     // later.
-    List<Row<StoredAnalysis>> pending = rows(caller, Status.PENDING).limit(MAX_LISTED).toList();
+    List<Row<StoredAnalysis>> pending =
+        openAnalyses(caller, Status.PENDING).limit(MAX_LISTED).toList();
     var _ = mapConcurrently(pending, reviewer::review);
     boolean more = false;
     List<Row<StoredAnalysis>> found = new ArrayList<>();
     for (Status status : TOPICS.keySet()) {
       List<Row<StoredAnalysis>> rows =
-          rows(caller, status)
+          openAnalyses(caller, status)
               .filter(row -> !personallySeenIds.contains(ITEM_ID_PREFIX + row.value().job()))
               .limit(MAX_COUNTED)
               .toList();
@@ -126,7 +127,7 @@ public record UnreviewedAnalyses(
         !found.isEmpty()
             || analyses
                 .index()
-                .first(readableFolders(caller).toList(), MAX_LISTED)
+                .findWithoutBuilding(readableFolders(caller).toList(), MAX_LISTED)
                 .findAny()
                 .isPresent());
   }
@@ -148,12 +149,12 @@ public record UnreviewedAnalyses(
             .distinct();
   }
 
-  private Stream<Row<StoredAnalysis>> rows(Caller caller, Status status) {
+  private Stream<Row<StoredAnalysis>> openAnalyses(Caller caller, Status status) {
     return analyses
         .index()
-        .first(
+        .findWithoutBuilding(
             readableFolders(caller)
-                .map(folder -> StoredAnalysis.openTerm(status) + folder)
+                .map(folder -> StoredAnalysis.openReviewTermPrefix(status) + folder)
                 .toList(),
             MAX_ENTRIES);
   }
@@ -162,7 +163,7 @@ public record UnreviewedAnalyses(
   /// succeeded. Its review is closed here if it is old.
   private boolean isShown(Caller caller, Row<StoredAnalysis> row) {
     StoredAnalysis analysis = row.value();
-    if (analyses.hasResult(analysis, analysis.result())) {
+    if (analyses.hasResult(analysis, analysis.resultFolder())) {
       return mayReadResult(caller, analysis) || byRecording.mayRead(caller, analysis);
     }
     reviewer.closeIfOld(row);
@@ -176,7 +177,7 @@ public record UnreviewedAnalyses(
       Caller caller, StoredAnalysis analysis, Set<String> personallySeenIds) {
     return analyses
         .index()
-        .first(List.of(FileIndex.term(analysis.input(0))), MAX_LISTED)
+        .findWithoutBuilding(List.of(FileIndex.term(analysis.input(0))), MAX_LISTED)
         .filter(row -> row.value().recordingId().equals(analysis.recordingId()))
         .filter(row ->
             row.value()
@@ -195,7 +196,7 @@ public record UnreviewedAnalyses(
   }
 
   private boolean mayReadResult(Caller caller, StoredAnalysis analysis) {
-    return guard.may(caller, Right.READ, analysis.bucket(), analysis.result().path());
+    return guard.may(caller, Right.READ, analysis.bucket(), analysis.resultFolder().path());
   }
 
   private Optional<Item> item(Caller caller, Row<StoredAnalysis> row) {
@@ -213,7 +214,7 @@ public record UnreviewedAnalyses(
                         KeyPaths.name(file.path()),
                         Optional.of(new KeyScope(file.bucket(), KeyPaths.parent(file.path()))),
                         Optional.of(analysis.startedMillis()),
-                        analyses.isOutdated(analysis.result())
+                        analyses.isOutdated(analysis.resultFolder())
                             ? OutdatedSummaries.withOutdatedNotice(analysisSummary.text())
                             : analysisSummary.text(),
                         analysisSummary.severity())));
@@ -231,7 +232,7 @@ public record UnreviewedAnalyses(
   private Optional<Row<StoredAnalysis>> find(Caller caller, JobId job) {
     return analyses
         .index()
-        .first(List.of(StoredAnalysis.jobTerm(job)), 1)
+        .findWithoutBuilding(List.of(StoredAnalysis.jobTerm(job)), 1)
         .filter(row -> isShown(caller, row))
         .findAny();
   }
@@ -260,10 +261,12 @@ public record UnreviewedAnalyses(
           case QUESTION, FAILED -> State.FAILED;
           case NEEDS_LOOK, NOT_JUDGED, CLOSED -> State.DONE;
         },
-        analyses.hasResult(analysis, analysis.result()),
+        analyses.hasResult(analysis, analysis.resultFolder()),
         Optional.of(ITEM_ID_PREFIX + job)
             .filter(id ->
-                TOPICS.containsKey(status) && review.open() && !personallySeenIds.contains(id)),
+                TOPICS.containsKey(status)
+                    && review.needsAttention()
+                    && !personallySeenIds.contains(id)),
         review.seen());
   }
 
@@ -283,7 +286,7 @@ public record UnreviewedAnalyses(
   /// recording.
   ///
   /// @param seen the mark, or empty to remove it
-  public Marked mark(Caller caller, JobId job, Optional<Seen> seen) {
+  public Marked markSeen(Caller caller, JobId job, Optional<Seen> seen) {
     return Records.retrying(() -> {
       Optional<Row<StoredAnalysis>> row = find(caller, job);
       if (row.isEmpty()) {
@@ -291,7 +294,7 @@ public record UnreviewedAnalyses(
       }
       StoredAnalysis analysis = row.get().value();
       String subject = shownName(caller, analysis).toString();
-      if (Stream.of(analysis.result(), analysis.input(0))
+      if (Stream.of(analysis.resultFolder(), analysis.input(0))
           .noneMatch(it -> guard.may(caller, Right.WRITE, it.bucket(), it.path()))) {
         return new Marked.Personal(subject);
       }
@@ -300,7 +303,8 @@ public record UnreviewedAnalyses(
       if (review.seen().isPresent() != seen.isPresent() && reviewer.state(analysis).ended()) {
         List<RecordChange> changes =
             analyses.index().write(row, analysis.key(), analysis.with(review.seenBy(seen)));
-        changes.add(audit.entry(caller, seen.isPresent() ? "mark-seen" : "mark-unseen", subject));
+        changes.add(
+            audit.entryAsChange(caller, seen.isPresent() ? "mark-seen" : "mark-unseen", subject));
         analyses.index().records().change(changes);
       }
       return new Marked.Done();

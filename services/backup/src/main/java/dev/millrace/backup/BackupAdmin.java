@@ -70,7 +70,7 @@ public final class BackupAdmin {
   /// keep every replaced key, because disconnected disks may still need it.
   private static final int MAX_EARLIER_KEYS = 100;
 
-  private final Records changes;
+  private final Records catalogRecords;
   private final BackupRecords records;
   private final TaskRecords tasks;
   private final Suspensions suspensions;
@@ -92,8 +92,8 @@ public final class BackupAdmin {
       Duration keepResults) {
     this.keys = keys;
     this.disks = new DiskRecords(catalog, clock);
-    this.expiryForecast = () -> ExpiryForecast.of(catalog, clock, ids, keepResults);
-    this.changes = new Records(catalog);
+    this.expiryForecast = () -> ExpiryForecast.describeDue(catalog, clock, ids, keepResults);
+    this.catalogRecords = new Records(catalog);
     this.records = new BackupRecords(catalog);
     this.tasks = new TaskRecords(catalog);
     this.suspensions = new Suspensions(catalog);
@@ -108,9 +108,9 @@ public final class BackupAdmin {
     handlers.addAction(BackupOperations.REMOVE_TARGET, this::remove);
     handlers.addAction(BackupOperations.REMOVE_DISK, this::removeDisk);
     handlers.add(BackupOperations.REPLACE_KEY, this::replaceKey);
-    handlers.add(BackupOperations.SEALED_TARGET, this::encrypted);
+    handlers.add(BackupOperations.SEALED_TARGET, this::encryptedTarget);
     handlers.add(BackupOperations.SNAPSHOTS, (_, target) -> master.snapshots(target));
-    handlers.add(SnapshotFileOperations.LIST, this::folder);
+    handlers.add(SnapshotFileOperations.LIST, this::listSnapshotFolder);
     handlers.add(BackupOperations.SCHEDULE, this::schedule);
     handlers.add(BackupOperations.START, this::start);
     handlers.add(BackupOperations.TASK, (_, task) -> await(task.id()));
@@ -138,7 +138,7 @@ public final class BackupAdmin {
 
   private TargetStatus status(BackupRecords.StoredTarget target) {
     List<DiskStatus> all =
-        disks.of(target.address()).stream()
+        disks.disksOf(target.address()).stream()
             .map(it -> new DiskStatus(it.name(), it.lastGoodMillis(), it.readBack().doneMillis()))
             .toList();
     return new TargetStatus(
@@ -148,13 +148,13 @@ public final class BackupAdmin {
         all.stream().flatMap(it -> it.readBackMillis().stream()).max(Long::compare),
         all.size() > 1 ? all : List.of(),
         disks.disksWithPendingErasures(target.address()),
-        disks.onStoreDisk(target.address()),
+        disks.sharesDiskWithStore(target.address()),
         target.errorInfo());
   }
 
   private AddedTarget add(Caller caller, AddTarget request) {
     if (request.disk().isPresent() || request.keepFiles().isPresent()) {
-      changes.requireFormat(FeatureFormat.MOVES);
+      catalogRecords.requireFormat(FeatureFormat.MOVES);
     }
     AddedTarget added = master.add(new BackupMaster.Addition(request, true));
     // `record` is used instead of a catalog command of its own, because the failure of such a
@@ -166,10 +166,10 @@ public final class BackupAdmin {
   private void remove(Caller caller, OfTarget request) {
     String address = records.target(request.target()).address();
     List<RecordChange> removal =
-        new ArrayList<>(disks.of(address).stream().map(DiskRecords::delete).toList());
+        new ArrayList<>(disks.disksOf(address).stream().map(DiskRecords::delete).toList());
     removal.add(BackupRecords.TARGETS.delete(address));
-    removal.add(audit.entry(caller, "remove-backup-target", address));
-    changes.change(removal);
+    removal.add(audit.entryAsChange(caller, "remove-backup-target", address));
+    catalogRecords.change(removal);
     stop(task -> task.request().target().equals(address));
   }
 
@@ -177,16 +177,17 @@ public final class BackupAdmin {
     disks.remove(
         request.target(),
         request.disk(),
-        audit.entry(caller, "remove-backup-disk", request.target() + " " + request.disk()));
+        audit.entryAsChange(caller, "remove-backup-disk", request.target() + " " + request.disk()));
   }
 
   /// Replaces a target's recovery key. Only the catalog changes here, and each disk is updated by
   /// its next task.
   private AddedTarget replaceKey(Caller caller, OfTarget request) {
-    changes.requireFormat(FeatureFormat.MOVES);
+    catalogRecords.requireFormat(FeatureFormat.MOVES);
     String address = records.target(request.target()).address();
-    Row<BackupRecords.StoredTarget> row = changes.get(BackupRecords.TARGETS, address).orElseThrow();
-    TargetSecrets secrets = TargetSecrets.of(row.value().sealed(), keys);
+    Row<BackupRecords.StoredTarget> row =
+        catalogRecords.get(BackupRecords.TARGETS, address).orElseThrow();
+    TargetSecrets secrets = TargetSecrets.decrypt(row.value().sealed(), keys);
     if (row.value().owner().isEmpty() || tasks.running().isPresent()) {
       throw secrets
           .target()
@@ -202,19 +203,19 @@ public final class BackupAdmin {
               "its key was replaced " + MAX_EARLIER_KEYS + " times: begin a new target");
     }
     var key = new BackupKey(DataKey.random(new SecureRandom()));
-    List<StoredDisk> all = disks.of(address);
+    List<StoredDisk> all = disks.disksOf(address);
     List<RecordChange> replacement = new ArrayList<>();
     (all.isEmpty() ? List.of(disks.get(address, TargetMarker.FIRST_DISK)) : all)
         .forEach(disk -> replacement.add(DiskRecords.put(disk.withEarlierKey(true))));
     replacement.add(
         BackupRecords.TARGETS.replace(
             row, row.value().with(secrets.replacingKey(key).encrypt(keys))));
-    replacement.add(audit.entry(caller, "replace-recovery-key", address));
-    changes.change(replacement);
+    replacement.add(audit.entryAsChange(caller, "replace-recovery-key", address));
+    catalogRecords.change(replacement);
     return new AddedTarget(address, Optional.of(key.text()), List.of());
   }
 
-  private SealedTarget encrypted(Caller caller, OfTarget request) {
+  private SealedTarget encryptedTarget(Caller caller, OfTarget request) {
     SealedTarget sealed = records.target(request.target()).sealed();
     audit.record(caller, "read-backup", sealed.target());
     return sealed;
@@ -229,18 +230,18 @@ public final class BackupAdmin {
     }
     var next =
         new BackupSchedule(request.interval(), request.keep().or(() -> records.schedule().keep()));
-    changes.change(
+    catalogRecords.change(
         BackupRecords.SCHEDULE.put(BackupRecords.SINGLETON_KEY, next),
-        audit.entry(
+        audit.entryAsChange(
             caller,
             "schedule-backups",
             word(next.interval()) + " keep=" + next.keep().orElseThrow()));
     return next;
   }
 
-  private SnapshotFolder folder(Caller caller, OfSnapshotFolder request) {
+  private SnapshotFolder listSnapshotFolder(Caller caller, OfSnapshotFolder request) {
     // A 0.4.0 master would ignore the search terms and list the whole folder.
-    changes.requireFormat(
+    catalogRecords.requireFormat(
         request.find().isPresent() ? FeatureFormat.RELEASE_05 : FeatureFormat.MOVES);
     SnapshotFolder folder = master.folder(request);
     audit.record(caller, "read-backup", request.target() + " " + request.folder().orElse(""));
@@ -256,9 +257,9 @@ public final class BackupAdmin {
                 MillraceException.invalid(
                     "backup: invalid request to restore files: send exactly the action 'get', 'target' and 'files'"));
     var _ = FileSelection.of(files);
-    files.cutoff().ifPresent(_ -> changes.requireFormat(FeatureFormat.RELEASE_06));
+    files.cutoff().ifPresent(_ -> catalogRecords.requireFormat(FeatureFormat.RELEASE_06));
     // A 0.3.0 node can't read this task's record, and a 0.4.0 node would ignore the choices.
-    changes.requireFormat(
+    catalogRecords.requireFormat(
         files.choices().isPresent() ? FeatureFormat.RELEASE_05 : FeatureFormat.MOVES);
     BackupTask task = scheduler.start(request);
     audit.record(
@@ -289,7 +290,7 @@ public final class BackupAdmin {
             "backup: dryRun and forget apply only to the action 'prune', and can't be combined: send only one, with that action");
       }
       // A 0.3.0 master would ignore these options and run an ordinary prune.
-      changes.requireFormat(FeatureFormat.MOVES);
+      catalogRecords.requireFormat(FeatureFormat.MOVES);
     }
     // Flush the audit log, so that the snapshot includes the entries from the last second.
     audit.flush();
@@ -352,8 +353,8 @@ public final class BackupAdmin {
     if (request.dryRun().orElse(false)) {
       return new BackupReport(Optional.of(restored.snapshot()), Map.of(), notes, List.of());
     }
-    changes.change(
-        audit.entry(
+    catalogRecords.change(
+        audit.entryAsChange(
             caller,
             "resume-store",
             restored.snapshot() + " restore-access=" + request.restoreAccess()));
@@ -362,7 +363,7 @@ public final class BackupAdmin {
         .forEach(label ->
             notes.add(
                 (request.restoreAccess() ? "works again: " : "stays switched off: ") + label));
-    changes.change(BackupRecords.RESTORED.delete(StorePause.KEY));
+    catalogRecords.change(BackupRecords.RESTORED.delete(StorePause.KEY));
     notes.add(
         "this store is not being backed up yet. If the old store is gone, run 'millrace backup init %s --recovery-key-stdin'"
             .formatted(restored.source().target()));

@@ -43,7 +43,7 @@ public final class BackupScheduler {
   private final IdSource ids;
   private final Clock clock;
   private long seenRevision;
-  private int silentSteps;
+  private int stepsWithoutUpdate;
 
   public BackupScheduler(Catalog catalog, BackupMaster master, IdSource ids, Clock clock) {
     this.records = new BackupRecords(catalog);
@@ -64,7 +64,7 @@ public final class BackupScheduler {
       if (TaskRecords.createsSnapshot(request)
           && e.code() != ErrorCode.RECORD_EXISTS
           && records.restored().isEmpty()
-          && (e.code() != ErrorCode.NO_SUCH_FILE || disks.of(request.target()).size() < 2)) {
+          && (e.code() != ErrorCode.NO_SUCH_FILE || disks.disksOf(request.target()).size() < 2)) {
         records.update(request.target(), target -> target.failed(ErrorMessage.of(e)));
       }
       throw e;
@@ -91,14 +91,14 @@ public final class BackupScheduler {
   }
 
   private void takeOverIfStalled(Row<BackupRecords.RunningTask> row) {
-    silentSteps = row.revision() == seenRevision ? silentSteps + 1 : 0;
+    stepsWithoutUpdate = row.revision() == seenRevision ? stepsWithoutUpdate + 1 : 0;
     seenRevision = row.revision();
-    if (silentSteps >= TAKEOVER_AFTER_STEPS) {
+    if (stepsWithoutUpdate >= TAKEOVER_AFTER_STEPS) {
       try {
         master.start(
             new BackupMaster.Assignment(row.value().task(), Optional.of(row.value().attempt())));
       } catch (MillraceException e) {
-        if (silentSteps >= GIVE_UP_AFTER_STEPS) {
+        if (stepsWithoutUpdate >= GIVE_UP_AFTER_STEPS) {
           String why =
               "backup: its node has stopped, and no other can take over: " + e.getMessage();
           tasks.fail(row.value(), ErrorMessage.of(e.reworded(why)), true);

@@ -84,18 +84,18 @@ final class BackupTaskExecutor {
     this.address = repository.target().address();
     this.scratch = scratch;
     this.progress = progress;
-    repository.target().whileWaiting(progress::check);
+    repository.target().setWaitCallback(progress::check);
     this.upgraded = parts.format().getAsInt() >= FeatureFormat.MOVES;
   }
 
   BackupReport run(StartBackupTask request) {
     if (!upgraded) {
-      repository.writeNoCopies();
+      repository.disableSecondCopies();
     }
     try {
       Files.createDirectories(scratch);
       return switch (request.action()) {
-        case RUN -> retrying(this::save);
+        case RUN -> retrying(this::createSnapshot);
         case VERIFY -> verify(request.readPercent().orElse(100));
         case PRUNE -> request.forget().isPresent() ? forget(request) : prune(request);
         case SCHEDULED -> scheduled();
@@ -103,7 +103,7 @@ final class BackupTaskExecutor {
             recordingDamage(() ->
                 new ClusterDataRestore(parts.store(), repository, progress)
                     .run(LocalBackupMaster.restorer(parts), scratch));
-        case GET -> recordingDamage(() -> get(request.files().orElseThrow()));
+        case GET -> recordingDamage(() -> restoreFiles(request.files().orElseThrow()));
       };
     } catch (IOException e) {
       throw new MillraceException(
@@ -134,8 +134,8 @@ final class BackupTaskExecutor {
     try {
       return retrying(reader);
     } finally {
-      if (repository.metDamage()) {
-        KnownSnapshots known =
+      if (repository.hasSeenDamage()) {
+        KnownSnapshots knownSnapshots =
             repository
                 .marker()
                 .filter(marker ->
@@ -144,8 +144,8 @@ final class BackupTaskExecutor {
                             it.address().equals(address) && it.owner().equals(marker.owner())))
                 .map(this::knownSnapshots)
                 .orElse(KnownSnapshots.NONE);
-        new Verification(repository, known, progress)
-            .afterReading(scratch)
+        new Verification(repository, knownSnapshots, progress)
+            .recordDamageAfterReading(scratch)
             .ifPresent(why -> records.update(address, target -> target.damaged(why)));
       }
     }
@@ -156,7 +156,7 @@ final class BackupTaskExecutor {
   }
 
   /// Returns the marker of a target that this task is about to write to, after checking its owner.
-  private TargetMarker requireOwnMarker() {
+  private TargetMarker requireOwnedMarker() {
     return repository.beginKeyChange(repository.requireOwner(records.target(address).owner()));
   }
 
@@ -169,15 +169,15 @@ final class BackupTaskExecutor {
     return upgraded ? disk(marker) : KnownSnapshots.NONE;
   }
 
-  private BackupReport save() {
-    TargetMarker marker = requireOwnMarker();
-    KnownSnapshots known = knownSnapshots(marker);
-    new Verification(repository, known, progress).beforeWriting(scratch);
+  private BackupReport createSnapshot() {
+    TargetMarker marker = requireOwnedMarker();
+    KnownSnapshots knownSnapshots = knownSnapshots(marker);
+    new Verification(repository, knownSnapshots, progress).verifyAllIfNewestDamaged(scratch);
     long erasures = ErasedList.read(catalog).fingerprint();
     Snapshot snapshot =
-        new SnapshotWriter(parts.store(), repository, scratch, progress).write(known);
+        new SnapshotWriter(parts.store(), repository, scratch, progress).write(knownSnapshots);
     TargetRepair.Outcome outcome =
-        new TargetRepair(repository, known, progress).run(marker, scratch);
+        new TargetRepair(repository, knownSnapshots, progress).run(marker, scratch);
     List<String> failures = new ArrayList<>();
     if (outcome.states().stream().anyMatch(it -> it.id().equals(snapshot.id()) && it.complete())) {
       disk(marker)
@@ -194,16 +194,18 @@ final class BackupTaskExecutor {
                   : ": some of it can't be read back from the target: check the disk or network share, and run it again"));
     }
     failures.addAll(outcome.failures());
-    disk(marker).update(disk -> parts.withPlacement(disk).withEarlierKey(outcome.hasEarlierKey()));
+    disk(marker)
+        .update(disk -> parts.withSharedDiskFlag(disk).withEarlierKey(outcome.hasEarlierKey()));
     List<String> notes = new ArrayList<>();
     try {
       repository.target().renewLocks().ifPresent(notes::add);
-      Optional<String> waiting = ErasureLog.describeDelayedErasures(repository);
-      waiting.ifPresent(notes::add);
+      Optional<String> delayedErasures = ErasureLog.describeDelayedErasures(repository);
+      delayedErasures.ifPresent(notes::add);
       if (parts.format().getAsInt() >= FeatureFormat.RELEASE_05) {
         disk(marker)
             .update(disk ->
-                disk.withErasures(waiting.isEmpty() ? erasures : ErasedList.EMPTY.fingerprint()));
+                disk.withErasures(
+                    delayedErasures.isEmpty() ? erasures : ErasedList.EMPTY.fingerprint()));
       }
     } catch (MillraceException e) {
       progress.check();
@@ -224,16 +226,18 @@ final class BackupTaskExecutor {
   /// store's disk records.
   private BackupReport verify(int percent) {
     String owner = records.target(address).owner();
-    Optional<TargetMarker> own =
-        repository.marker().filter(it -> it.owner().equals(owner)).map(_ -> requireOwnMarker());
+    Optional<TargetMarker> ownedMarker =
+        repository.marker().filter(it -> it.owner().equals(owner)).map(_ -> requireOwnedMarker());
     BackupReport report =
         new Verification(
-                repository, own.map(this::knownSnapshots).orElse(KnownSnapshots.NONE), progress)
+                repository,
+                ownedMarker.map(this::knownSnapshots).orElse(KnownSnapshots.NONE),
+                progress)
             .run(percent, scratch);
     if (percent == 100 && report.failures().isEmpty()) {
-      own.ifPresent(marker -> {
+      ownedMarker.ifPresent(marker -> {
         disk(marker).update(disk -> disk.with(VerificationProgress.done(now())));
-        records.update(address, new TaskRecords(catalog)::verified);
+        records.update(address, new TaskRecords(catalog)::afterCleanVerification);
       });
     }
     return report;
@@ -242,13 +246,13 @@ final class BackupTaskExecutor {
   private BackupReport scheduled() {
     BackupReport saved;
     try {
-      saved = retrying(this::save);
+      saved = retrying(this::createSnapshot);
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.DISK_FULL) {
         throw e;
       }
       pruneFullTarget(e);
-      saved = retrying(this::save);
+      saved = retrying(this::createSnapshot);
     }
     List<String> failures = new ArrayList<>(saved.failures());
     if (failures.isEmpty()) {
@@ -282,10 +286,10 @@ final class BackupTaskExecutor {
   /// Verifies the next portions (slices) of the target, so that successive scheduled backups
   /// gradually read all of it back.
   private List<String> verifyDueSlices() {
-    TargetMarker marker = requireOwnMarker();
+    TargetMarker marker = requireOwnedMarker();
     TargetDisk disk = disk(marker);
     VerificationProgress before = disk.stored().readBack();
-    int end = before.dueSlice(now(), records.period().orElse(RECENT));
+    int end = before.endOfDueSlices(now(), records.period().orElse(RECENT));
     List<String> failures =
         new Verification(repository, knownSnapshots(marker), progress)
             .readSlices(before.slice(), end, scratch)
@@ -296,13 +300,13 @@ final class BackupTaskExecutor {
     return failures;
   }
 
-  private Pruning.Policy scheduledPolicy(boolean full) {
+  private Pruning.Policy scheduledPolicy(boolean targetIsFull) {
     Clock clock = parts.store().clock();
-    long cleanMillis = disk(requireOwnMarker()).stored().cleanMillis();
+    long cleanMillis = disk(requireOwnedMarker()).stored().cleanMillis();
     return new Pruning.Policy(
         (all, damaged) -> {
           Set<String> kept =
-              new HashSet<>(records.retention().kept(all, damaged, clock.earliestMillis()));
+              new HashSet<>(records.retention().idsToKeep(all, damaged, clock.earliestMillis()));
           all.stream()
               .filter(it -> it.createdMillis() > clock.earliestMillis() - RECENT.toMillis())
               .filter(it -> it.createdMillis() < clock.latestMillis() + RECENT.toMillis())
@@ -314,7 +318,7 @@ final class BackupTaskExecutor {
         // erased data disappears with its last snapshot. Otherwise, unused data waits until
         // repacking is worthwhile.
         oldestMillis ->
-            full || (oldestMillis > cleanMillis && !ErasedList.read(catalog).isEmpty()));
+            targetIsFull || (oldestMillis > cleanMillis && !ErasedList.read(catalog).isEmpty()));
   }
 
   private BackupReport prune(StartBackupTask request) {
@@ -322,12 +326,13 @@ final class BackupTaskExecutor {
         request.keep().map(SnapshotRetention::parse).orElseGet(records::retention);
     long earliestMillis = parts.store().clock().earliestMillis();
     return prune(
-        new Pruning.Policy((all, damaged) -> rule.kept(all, damaged, earliestMillis), _ -> true),
+        new Pruning.Policy(
+            (all, damaged) -> rule.idsToKeep(all, damaged, earliestMillis), _ -> true),
         request.dryRun().orElse(false));
   }
 
   private BackupReport prune(Pruning.Policy policy, boolean dryRun) {
-    TargetMarker marker = requireOwnMarker();
+    TargetMarker marker = requireOwnedMarker();
     List<String> held = disk(marker).stored().snapshots().held();
     Pruning.Outcome outcome =
         new Pruning(repository, knownSnapshots(marker), scratch, progress)
@@ -361,13 +366,13 @@ final class BackupTaskExecutor {
 
   private BackupReport forget(StartBackupTask request) {
     String which = request.forget().orElseThrow();
-    TargetMarker marker = requireOwnMarker();
+    TargetMarker marker = requireOwnedMarker();
     TargetDisk disk = disk(marker);
     List<String> ids = List.of(which);
     if (which.equals(StartBackupTask.MISSING)) {
       var _ = disk.list(repository);
       ids = disk.stored().snapshots().missing();
-      disk.deleted(ids);
+      disk.recordDeleted(ids);
       if (!ids.isEmpty()) {
         // An older copy of the target may contain data that has since been erased.
         disk.update(it -> it.withCleanMillis(0));
@@ -381,7 +386,7 @@ final class BackupTaskExecutor {
         Optional.empty(), Map.of("removedSnapshots", (long) ids.size()), List.of(), List.of());
   }
 
-  private BackupReport get(SnapshotFileOperations.GetFiles request) {
+  private BackupReport restoreFiles(SnapshotFileOperations.GetFiles request) {
     try (var files = new SnapshotFiles(repository, request.snapshot(), scratch, progress::check)) {
       return new FileRestore(parts.files(), files, request, progress).run();
     }

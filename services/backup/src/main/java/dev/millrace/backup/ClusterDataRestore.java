@@ -43,7 +43,7 @@ final class ClusterDataRestore {
               restored.nextVolume().orElse(Long.MAX_VALUE),
               restored.lastVolume(),
               restorer,
-              volume -> finish(volume, chunks.missing()));
+              volume -> finishVolume(volume, chunks.missing()));
       saveProgress(Optional.empty(), Optional.empty());
       return new BackupReport(
           Optional.of(restored.snapshot()),
@@ -63,7 +63,7 @@ final class ClusterDataRestore {
 
   /// Records that a volume is done. A finished volume is never filled again, so one with unreadable
   /// data first gets a second attempt.
-  private void finish(long volume, long missing) {
+  private void finishVolume(long volume, long missing) {
     Optional<String> unreadable = repository.firstUnreadable();
     if (missing > missingBefore
         && unreadable.isPresent()

@@ -67,7 +67,7 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
     }
 
     /// Adds the result of `onStoreDisk` to a disk's record, once all nodes can read that field.
-    StoredDisk withPlacement(StoredDisk disk) {
+    StoredDisk withSharedDiskFlag(StoredDisk disk) {
       return format.getAsInt() >= FeatureFormat.RELEASE_06
           ? disk.withOnStoreDisk(onStoreDisk(disk.target()))
           : disk;
@@ -103,7 +103,7 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
           ErrorCode.UNSUPPORTED,
           "backup: the upgrade of the cluster is not finished: run 'millrace upgrade finish'");
     }
-    requireResumed();
+    requireNotPaused();
     return DiskThreads.call(
         () -> new TargetSetup(parts).add(addition.request(), addition.mayCreate()));
   }
@@ -136,9 +136,9 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
       } finally {
         // Skip this while a task is running: it may be moving packs, and will find any damage
         // itself.
-        if (repository.metDamage() && tasks.running().isEmpty()) {
+        if (repository.hasSeenDamage() && tasks.running().isEmpty()) {
           new Verification(repository, KnownSnapshots.NONE, TaskProgress.of(() -> {}))
-              .afterReading(parts.home())
+              .recordDamageAfterReading(parts.home())
               .ifPresent(why -> records.update(request.target(), target -> target.damaged(why)));
         }
       }
@@ -154,7 +154,7 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
           case VERIFY, GET ->
               start(assignment, open(records.target(request.target()).sealed()), () -> {});
           case RUN, PRUNE, SCHEDULED -> {
-            requireResumed();
+            requireNotPaused();
             BackupRecords.StoredTarget target = records.target(request.target());
             Repository repository = open(target.sealed());
             String disk = repository.requireOwner(target.owner()).diskName();
@@ -217,7 +217,7 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
                 "backup fill: it needs the leading master of a cluster: start the restored home with 'millrace up --cluster', and run it again"));
   }
 
-  private void requireResumed() {
+  private void requireNotPaused() {
     if (records.restored().isPresent()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
@@ -226,7 +226,7 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
   }
 
   private Repository open(SealedTarget sealed) {
-    return TargetSecrets.of(sealed, parts.store().keys()).open();
+    return TargetSecrets.decrypt(sealed, parts.store().keys()).open();
   }
 
   /// Stops the task but keeps its record, so that it continues on another master or after the next

@@ -51,17 +51,17 @@ final class TargetDisk implements KnownSnapshots {
   }
 
   @Override
-  public void unsettle(List<String> ids) {
+  public void markUnsettled(List<String> ids) {
     update(disk -> disk.with(disk.snapshots().withUnsettled(ids), disk.lastGoodMillis()));
   }
 
   @Override
-  public void deleted(List<String> ids) {
+  public void recordDeleted(List<String> ids) {
     update(disk -> disk.with(disk.snapshots().without(ids), disk.lastGoodMillis()));
   }
 
   @Override
-  public void found(List<SnapshotState> states) {
+  public void recordStates(List<SnapshotState> states) {
     List<SnapshotSummary> complete =
         states.stream()
             .filter(SnapshotState::complete)
@@ -74,7 +74,7 @@ final class TargetDisk implements KnownSnapshots {
                     ids(states, _ -> true),
                     ids(states, it -> it.summary().isPresent()),
                     ids(states, SnapshotState::damaged)),
-            lastGood(complete, disk.snapshots().held())));
+            lastCompleteSnapshotMillis(complete, disk.snapshots().held())));
   }
 
   /// Lists the snapshots on the disk, and records which expected ones have disappeared or
@@ -85,13 +85,15 @@ final class TargetDisk implements KnownSnapshots {
     List<String> expected = new ArrayList<>(expected());
     List<String> present = repository.snapshots().ids();
     SnapshotList found = repository.snapshots().list();
-    SnapshotIds known = stored().snapshots();
-    expected.retainAll(Set.copyOf(known.expected()));
+    SnapshotIds recorded = stored().snapshots();
+    expected.retainAll(Set.copyOf(recorded.expected()));
     List<String> gone = new ArrayList<>(expected);
     gone.removeAll(Set.copyOf(present));
-    if (!gone.equals(known.missing())) {
+    if (!gone.equals(recorded.missing())) {
       update(disk ->
-          disk.with(disk.snapshots().withMissing(gone), lastGood(found.snapshots(), known.held())));
+          disk.with(
+              disk.snapshots().withMissing(gone),
+              lastCompleteSnapshotMillis(found.snapshots(), recorded.held())));
     }
     return new SnapshotList(
         found.snapshots(),
@@ -102,9 +104,10 @@ final class TargetDisk implements KnownSnapshots {
   }
 
   /// Returns the time of the newest complete snapshot that wasn't written by another store.
-  static Optional<Long> lastGood(List<SnapshotSummary> oldestFirst, List<String> held) {
+  static Optional<Long> lastCompleteSnapshotMillis(
+      List<SnapshotSummary> oldestFirst, List<String> unrecognized) {
     return oldestFirst.reversed().stream()
-        .filter(it -> it.missingChunks() == 0 && !held.contains(it.id()))
+        .filter(it -> it.missingChunks() == 0 && !unrecognized.contains(it.id()))
         .findFirst()
         .map(SnapshotSummary::createdMillis);
   }

@@ -128,8 +128,8 @@ final class TargetSetup {
         secrets,
         marker,
         List.of(
-            parts.withPlacement(
-                StoredDisk.added(repository.target().address(), marker.diskName(), now, now))));
+            parts.withSharedDiskFlag(
+                StoredDisk.initial(repository.target().address(), marker.diskName(), now, now))));
   }
 
   /// Adds a disk, which gets the same key and owner as the target's other disks. It must be empty
@@ -146,16 +146,16 @@ final class TargetSetup {
           ErrorCode.PRECONDITION_FAILED,
           "it belongs to the original store: first take over one of its disks with --recovery-key-stdin");
     }
-    Repository repository = TargetSecrets.of(known.sealed(), store.keys()).repository();
+    Repository repository = TargetSecrets.decrypt(known.sealed(), store.keys()).repository();
     target.create();
     Optional<TargetMarker> copied =
         repository.exists()
             ? Optional.of(repository.beginKeyChange(repository.open().requireOwner(known.owner())))
             : Optional.empty();
-    if (disks.of(known.address()).isEmpty()) {
+    if (disks.disksOf(known.address()).isEmpty()) {
       disks.update(known.address(), TargetMarker.FIRST_DISK, UnaryOperator.identity());
     }
-    List<StoredDisk> others = disks.of(known.address());
+    List<StoredDisk> others = disks.disksOf(known.address());
     if (others.size() >= MAX_DISKS || others.stream().anyMatch(it -> it.name().equals(name))) {
       throw target.failure(
           ErrorCode.RECORD_EXISTS,
@@ -171,7 +171,7 @@ final class TargetSetup {
         name,
         it ->
             parts
-                .withPlacement(it)
+                .withSharedDiskFlag(it)
                 .withCleanMillis(cleanMillis)
                 .withEarlierKey(!earlierKeys.isEmpty()));
   }
@@ -203,22 +203,26 @@ final class TargetSetup {
   /// Makes this store the owner of a target that already has backups. Returns the ids of the
   /// snapshots that are *held*, which means never pruned (see `UnrecognizedSnapshots`).
   private List<String> takeOver(
-      TargetSecrets given, Optional<BackupRecords.StoredTarget> known, boolean keepFiles) {
-    Repository repository = given.open();
+      TargetSecrets suppliedSecrets,
+      Optional<BackupRecords.StoredTarget> known,
+      boolean keepFiles) {
+    Repository repository = suppliedSecrets.open();
     String address = repository.target().address();
-    requireOfThisStore(repository);
+    requireBelongsToThisStore(repository);
     if (!keepFiles) {
       requireNoErasedFiles(repository);
     }
-    Optional<TargetMarker> found = repository.marker();
+    Optional<TargetMarker> existingMarker = repository.marker();
     // An unreadable marker may be replaced only if the target has no second copy of it. A marker
     // without a copy was written by release 0.3.0, whose markers contain nothing that must be kept.
-    if (found.isEmpty()
-        && repository.integrity(Repository.copyOf(BackupTarget.MARKER)) == Integrity.UNREADABLE) {
+    if (existingMarker.isEmpty()
+        && repository.integrity(Repository.secondCopyName(BackupTarget.MARKER))
+            == Integrity.UNREADABLE) {
       throw repository.unreadable(BackupTarget.MARKER);
     }
-    List<StoredDisk> others = new ArrayList<>(known.isPresent() ? disks.of(address) : List.of());
-    String name = found.map(TargetMarker::diskName).orElse(TargetMarker.FIRST_DISK);
+    List<StoredDisk> others =
+        new ArrayList<>(known.isPresent() ? disks.disksOf(address) : List.of());
+    String name = existingMarker.map(TargetMarker::diskName).orElse(TargetMarker.FIRST_DISK);
     // Keep the owner id if the target has other disks, so that they still belong to this store.
     String owner =
         known
@@ -229,25 +233,27 @@ final class TargetSetup {
     var marker =
         new TargetMarker(
             owner,
-            found.flatMap(TargetMarker::disk),
-            found.map(TargetMarker::earlierKeys).orElse(List.of()));
+            existingMarker.flatMap(TargetMarker::disk),
+            existingMarker.map(TargetMarker::earlierKeys).orElse(List.of()));
     TargetSecrets secrets =
         known
-            .map(it -> given.withKeysOf(TargetSecrets.of(it.sealed(), store.keys())))
-            .orElse(given);
+            .map(it -> suppliedSecrets.withKeysOf(TargetSecrets.decrypt(it.sealed(), store.keys())))
+            .orElse(suppliedSecrets);
     StoredDisk disk =
         others.stream()
             .filter(it -> it.name().equals(name))
             .findAny()
-            .orElseGet(() -> StoredDisk.added(address, name, store.clock().currentMillis(), 0));
+            .orElseGet(() -> StoredDisk.initial(address, name, store.clock().currentMillis(), 0));
     others.remove(disk);
-    List<String> held = new UnrecognizedSnapshots(store, given).find(repository, found);
-    Optional<Long> lastGood = TargetDisk.lastGood(repository.snapshots().list().snapshots(), held);
+    List<String> held =
+        new UnrecognizedSnapshots(store, suppliedSecrets).find(repository, existingMarker);
+    Optional<Long> lastGood =
+        TargetDisk.lastCompleteSnapshotMillis(repository.snapshots().list().snapshots(), held);
     others.add(
         parts
-            .withPlacement(disk)
+            .withSharedDiskFlag(disk)
             .withCleanMillis(0)
-            .with(disk.snapshots().withHeld(held), lastGood));
+            .with(disk.snapshots().withSnapshotsOfOtherStore(held), lastGood));
     repository.claim(marker);
     register(secrets, marker, others);
     return held;
@@ -257,7 +263,7 @@ final class TargetSetup {
   private void register(TargetSecrets secrets, TargetMarker marker, List<StoredDisk> all) {
     SealedTarget sealed = secrets.encrypt(store.keys());
     List<RecordChange> changes = new ArrayList<>();
-    disks.of(sealed.target()).stream()
+    disks.disksOf(sealed.target()).stream()
         .filter(old -> all.stream().noneMatch(it -> it.name().equals(old.name())))
         .forEach(old -> changes.add(DiskRecords.delete(old)));
     all.forEach(disk -> changes.add(DiskRecords.put(disk)));
@@ -281,12 +287,13 @@ final class TargetSetup {
     ErasedList unknownErasures =
         ErasureLog.find(repository)
             .orElse(ErasedList.EMPTY)
-            .since(ErasedList.read(store.catalog()));
+            .notIn(ErasedList.read(store.catalog()));
     if (repository.integrity(ErasureLog.FILE) == Integrity.UNREADABLE) {
       throw repository.unreadable(ErasureLog.FILE);
     }
     List<String> names =
-        RestoredErasures.covered(store.catalog(), unknownErasures, store.keys(), store.clock());
+        RestoredErasures.namesToDestroy(
+            store.catalog(), unknownErasures, store.keys(), store.clock());
     if (!names.isEmpty()) {
       throw repository
           .target()
@@ -304,7 +311,7 @@ final class TargetSetup {
 
   /// Fails if the target belongs to another store, whose snapshots would otherwise be pruned in
   /// favour of this store's.
-  private void requireOfThisStore(Repository repository) {
+  private void requireBelongsToThisStore(Repository repository) {
     if (repository.snapshots().ids().isEmpty()) {
       return;
     }

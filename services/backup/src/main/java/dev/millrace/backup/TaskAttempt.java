@@ -38,8 +38,8 @@ final class TaskAttempt implements TaskProgress {
   private final Runnable ownerCheck;
   private final CountDownLatch ended = new CountDownLatch(1);
   private final AtomicInteger idleRenewals = new AtomicInteger();
-  private final AtomicLong done = new AtomicLong();
-  private final AtomicLong total = new AtomicLong();
+  private final AtomicLong processedBytes = new AtomicLong();
+  private final AtomicLong expectedBytes = new AtomicLong();
   private volatile boolean stopped;
 
   /// @param claim the record with which this attempt claimed the task
@@ -120,7 +120,7 @@ final class TaskAttempt implements TaskProgress {
               "backup: no progress for 15 minutes: check the target's disk or server"),
           true);
     }
-    if (!stopped && !tasks.renew(claim, done.get(), total.get())) {
+    if (!stopped && !tasks.renew(claim, processedBytes.get(), expectedBytes.get())) {
       stopped = true;
     }
   }
@@ -135,15 +135,15 @@ final class TaskAttempt implements TaskProgress {
 
   @Override
   public void report(long doneBytes, long totalBytes) {
-    done.lazySet(doneBytes);
-    total.lazySet(totalBytes);
+    processedBytes.lazySet(doneBytes);
+    expectedBytes.lazySet(totalBytes);
     check();
   }
 
   @Override
   public void requireSoleWriter() {
     ownerCheck.run();
-    if (tasks.of(claim).isEmpty()) {
+    if (tasks.findAttempt(claim).isEmpty()) {
       stopped = true;
     }
     check();

@@ -71,11 +71,11 @@ final class TaskRecords {
   /// Returns a target's record after a full verification has found no problems. This clears a
   /// failure from an earlier verification or prune. A failed backup run is cleared only by a
   /// successful run, but its message is replaced, because its advice is out of date.
-  BackupRecords.StoredTarget verified(BackupRecords.StoredTarget target) {
+  BackupRecords.StoredTarget afterCleanVerification(BackupRecords.StoredTarget target) {
     if (target.failure().isEmpty()) {
       return target;
     }
-    boolean ofOtherTask = target.failedInReader();
+    boolean failedInNonBackupTask = target.failedWhileReading();
     boolean runFailed = false;
     for (Row<BackupTask> row : records.all(BackupRecords.ENDED, "")) {
       BackupTask task = row.value();
@@ -84,11 +84,11 @@ final class TaskRecords {
         if (createsSnapshot(task.request())) {
           runFailed = failure.isPresent();
         } else {
-          ofOtherTask |= failure.equals(target.failure());
+          failedInNonBackupTask |= failure.equals(target.failure());
         }
       }
     }
-    return ofOtherTask && !runFailed
+    return failedInNonBackupTask && !runFailed
         ? target.withFailure(Optional.empty())
         : target.failed(
             ErrorMessage.of(
@@ -121,21 +121,21 @@ final class TaskRecords {
   }
 
   /// Returns an attempt's record, or empty if the attempt has been cancelled or taken over.
-  Optional<Row<RunningTask>> of(RunningTask attempt) {
+  Optional<Row<RunningTask>> findAttempt(RunningTask attempt) {
     return running().filter(row -> row.value().attempt().equals(attempt.attempt()));
   }
 
   /// Records an attempt's progress. Returns false if it is no longer the running attempt.
   boolean renew(RunningTask attempt, long doneBytes, long totalBytes) {
-    Optional<Row<RunningTask>> own = of(attempt);
+    Optional<Row<RunningTask>> attemptRecord = findAttempt(attempt);
     var task =
         new BackupTask(
             attempt.task().id(), attempt.task().request(), doneBytes, totalBytes, Optional.empty());
-    own.ifPresent(row ->
+    attemptRecord.ifPresent(row ->
         records.change(
             BackupRecords.RUNNING.replace(
                 row, new RunningTask(task, attempt.node(), attempt.attempt()))));
-    return own.isPresent();
+    return attemptRecord.isPresent();
   }
 
   /// Marks a task as finished, provided that this attempt still owns it.
@@ -154,10 +154,11 @@ final class TaskRecords {
   private void end(
       RunningTask attempt, BackupReport report, boolean recordOnTarget, Optional<ErrorInfo> info) {
     Records.retry(() ->
-        of(attempt).ifPresent(row -> records.change(ending(row, report, recordOnTarget, info))));
+        findAttempt(attempt)
+            .ifPresent(row -> records.change(changesToEnd(row, report, recordOnTarget, info))));
   }
 
-  private List<RecordChange> ending(
+  private List<RecordChange> changesToEnd(
       Row<RunningTask> row, BackupReport report, boolean recordOnTarget, Optional<ErrorInfo> info) {
     BackupTask task = row.value().task();
     List<RecordChange> changes = new ArrayList<>();

@@ -29,7 +29,7 @@ record UnrecognizedSnapshots(SnapshotWriter.Source store, TargetSecrets target) 
   List<String> find(Repository repository, Optional<TargetMarker> marker) {
     String address = repository.target().address();
     String name = marker.map(TargetMarker::diskName).orElse(TargetMarker.FIRST_DISK);
-    List<StoredTarget> known =
+    List<StoredTarget> registeredTargets =
         new BackupRecords(store.catalog())
             .targets().stream()
                 .filter(it ->
@@ -37,8 +37,8 @@ record UnrecognizedSnapshots(SnapshotWriter.Source store, TargetSecrets target) 
                 .toList();
     var records = new DiskRecords(store.catalog(), store.clock());
     List<StoredDisk> disks =
-        known.stream()
-            .flatMap(it -> records.of(it.address()).stream())
+        registeredTargets.stream()
+            .flatMap(it -> records.disksOf(it.address()).stream())
             .filter(it -> it.name().equals(name))
             .toList();
     Set<String> held = new HashSet<>();
@@ -48,15 +48,17 @@ record UnrecognizedSnapshots(SnapshotWriter.Source store, TargetSecrets target) 
       written.addAll(disk.snapshots().expected());
     }
     boolean owned =
-        known.stream()
+        registeredTargets.stream()
             .anyMatch(it -> marker.map(TargetMarker::owner).equals(Optional.of(it.owner())));
     // Find the time of the latest snapshot that is known to belong to this store's history. That is
     // a disk's last good snapshot, or the snapshot from which this store was restored: a restore
     // clears the owner in the target's record, and stores that snapshot's time there.
-    long ownMillis =
+    long lastOwnSnapshotMillis =
         Stream.concat(
                 disks.stream().map(StoredDisk::lastGoodMillis),
-                known.stream().filter(it -> it.owner().isEmpty()).map(StoredTarget::lastGoodMillis))
+                registeredTargets.stream()
+                    .filter(it -> it.owner().isEmpty())
+                    .map(StoredTarget::lastGoodMillis))
             .flatMap(Optional::stream)
             .max(Long::compare)
             .orElse(Long.MIN_VALUE);
@@ -68,7 +70,7 @@ record UnrecognizedSnapshots(SnapshotWriter.Source store, TargetSecrets target) 
                     || repository
                         .snapshots()
                         .find(id)
-                        .filter(it -> isOwn(it, ownMillis))
+                        .filter(it -> isFromThisStore(it, lastOwnSnapshotMillis))
                         .isPresent()))
         .toList();
   }
@@ -76,8 +78,8 @@ record UnrecognizedSnapshots(SnapshotWriter.Source store, TargetSecrets target) 
   /// Returns whether a snapshot belongs to this store's history, because it is old enough or has
   /// this store's master keys. Every restore adds a master key, so no other store has the same set
   /// of keys.
-  private boolean isOwn(Snapshot snapshot, long ownMillis) {
-    return snapshot.createdMillis() <= ownMillis
+  private boolean isFromThisStore(Snapshot snapshot, long lastOwnSnapshotMillis) {
+    return snapshot.createdMillis() <= lastOwnSnapshotMillis
         || snapshot.keys().exportInUse().equals(store.keys().exportInUse());
   }
 

@@ -122,7 +122,7 @@ final class BackupSchedulerTest {
   }
 
   private Set<ChunkId> held(boolean full) {
-    return GarbageHold.wrap(ChunkReaders.NONE, catalog, () -> full).among(GARBAGE);
+    return GarbageHold.wrap(ChunkReaders.NONE, catalog, () -> full).neededAmong(GARBAGE);
   }
 
   @Test
@@ -183,12 +183,12 @@ final class BackupSchedulerTest {
                     0,
                     time.toString().contains("05-08") ? 1 : 0))
             .toList();
-    assertThat(SnapshotRetention.parse("2d,2w,3m").kept(days, Set.of()))
+    assertThat(SnapshotRetention.parse("2d,2w,3m").idsToKeep(days, Set.of()))
         .containsExactlyInAnyOrder("05-09", "05-08", "05-07", "05-03", "04-30", "03-31");
     assertThat(
             records
                 .retention()
-                .kept(
+                .idsToKeep(
                     days.stream().filter(it -> it.createdMillis() <= untilMillis).toList(),
                     Set.of()))
         .hasSize(7)
@@ -205,13 +205,13 @@ final class BackupSchedulerTest {
             made("b", 48, 1),
             made("worse", 49, 2),
             made("c", 72, 1));
-    assertThat(SnapshotRetention.parse("3d").kept(all, Set.of()))
+    assertThat(SnapshotRetention.parse("3d").idsToKeep(all, Set.of()))
         .containsExactlyInAnyOrder("complete", "a", "b", "c");
     List<SnapshotSummary> day =
         List.of(made("early", 0, 0), made("late", 1, 0), made("next", 24, 0));
-    assertThat(SnapshotRetention.parse("2d").kept(day, Set.of()))
+    assertThat(SnapshotRetention.parse("2d").idsToKeep(day, Set.of()))
         .containsExactlyInAnyOrder("late", "next");
-    assertThat(SnapshotRetention.parse("2d").kept(day, Set.of("late")))
+    assertThat(SnapshotRetention.parse("2d").idsToKeep(day, Set.of("late")))
         .containsExactlyInAnyOrder("early", "late", "next");
   }
 
@@ -220,7 +220,7 @@ final class BackupSchedulerTest {
     List<SnapshotSummary> all =
         List.of(
             made("old", 0, 0), made("first", 24, 0), made("second", 48, 0), made("slip", 9000, 0));
-    assertThat(SnapshotRetention.parse("2d").kept(all, Set.of(), all.get(2).createdMillis()))
+    assertThat(SnapshotRetention.parse("2d").idsToKeep(all, Set.of(), all.get(2).createdMillis()))
         .containsExactlyInAnyOrder("first", "second", "slip");
   }
 

@@ -142,7 +142,7 @@ final class DamagedTargetTest {
   void badSectorsInBothCopiesOfASnapshotLeaveAWayForward() {
     String first = store.snapshot();
     target.breakSector(Snapshots.file(first), 0);
-    target.breakSector(Repository.copyOf(Snapshots.file(first)), 0);
+    target.breakSector(Repository.secondCopyName(Snapshots.file(first)), 0);
     String second = store.run(BackupAction.RUN).snapshot().orElseThrow();
     assertThat(failures(BackupAction.PRUNE)).contains("'A bad sector'");
     assertThat(store.forget(first).failures()).isNotEmpty();
@@ -156,7 +156,7 @@ final class DamagedTargetTest {
   void afterOneRunAnyOneFileOfAnOldTargetCanGoAndNoRowIsLost() {
     store.useFormat(FeatureFormat.INDEXES);
     String old = store.snapshot();
-    target.lose(Repository.copyOf(BackupTarget.MARKER));
+    target.lose(Repository.secondCopyName(BackupTarget.MARKER));
     assertThat(target.files().keySet()).noneMatch(file -> file.startsWith(BackupTarget.COPIES));
     store.useFormat(FeatureFormat.MOVES);
     store.put("small", 200);
@@ -216,7 +216,7 @@ final class DamagedTargetTest {
     store.useFormat(FeatureFormat.INDEXES);
     IntStream.range(10, 40).forEach(i -> store.put("n" + i, 1000));
     String id = store.snapshot();
-    target.lose(Repository.copyOf(BackupTarget.MARKER));
+    target.lose(Repository.secondCopyName(BackupTarget.MARKER));
     target.breakSector(BackupTarget.MARKER, 0);
     Map<String, byte[]> whole = target.files();
     String rows =
@@ -331,7 +331,7 @@ final class DamagedTargetTest {
     assertThat(store.forget(first).failures()).singleElement().asString().contains("can't be read");
     target.behave();
     target.zero(Snapshots.file(first), 0, 512);
-    target.zero(Repository.copyOf(Snapshots.file(first)), 0, 512);
+    target.zero(Repository.secondCopyName(Snapshots.file(first)), 0, 512);
     assertThat(failures(BackupAction.PRUNE)).contains("forget TARGET " + first);
     assertThat(store.forget(first).failures()).isEmpty();
     assertThat(failures(BackupAction.PRUNE) + failures(BackupAction.VERIFY)).isEmpty();

@@ -140,7 +140,7 @@ public final class FaultyTarget implements BackupTarget {
   public synchronized void write(String file, byte[] bytes, int length) {
     failAt(Fault.FAILED_WRITE, file);
     if (sizeBytes() + length > capacityBytes) {
-      throw full();
+      throw fullError();
     }
     files.put(file, Arrays.copyOf(bytes, length));
     changed(file);

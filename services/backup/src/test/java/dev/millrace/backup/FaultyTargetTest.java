@@ -105,7 +105,7 @@ final class FaultyTargetTest {
         .as(step)
         .containsAll(
             rule
-                .map(it -> SnapshotRetention.parse(it).kept(all, Set.of()))
+                .map(it -> SnapshotRetention.parse(it).idsToKeep(all, Set.of()))
                 .orElse(readable.keySet())
                 .stream()
                 .filter(acknowledged::contains)

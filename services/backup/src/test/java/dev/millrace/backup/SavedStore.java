@@ -282,7 +282,7 @@ final class SavedStore implements AutoCloseable {
             new TargetSecrets(disk.toString(), Map.of(), key, List.of()),
             Optional.empty(),
             UNWATCHED)
-        .into(
+        .restoreInto(
             new StoreRestore.Destination(
                 config,
                 folder.resolve("keys"),

@@ -56,7 +56,7 @@ final class CopyGroups {
     Source copy = row.getFirst();
     Source source = row.getLast();
     if (!source.isLocal()
-        && CopyTrace.isWhole(copy, source)
+        && CopyTrace.isCompleteCopy(copy, source)
         && (contents.contains(copy.content()) || contents.contains(source.content()))) {
       contents.addAll(List.of(copy.content(), source.content()));
       sources.put(copy.version(), Optional.of(source.version()));

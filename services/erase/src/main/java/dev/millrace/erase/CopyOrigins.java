@@ -32,15 +32,15 @@ final class CopyOrigins {
   private final Set<ContentTag> possiblyDerivedContents = new HashSet<>();
 
   CopyOrigins(Catalog catalog) {
-    int known;
+    int sizeBefore;
     do {
-      known = size();
+      sizeBefore = size();
       CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_COPY, "")
           .forEach(record -> followCopyRecord(SourceRecords.decode(record.value())));
-      if (size() > known) {
+      if (size() > sizeBefore) {
         VersionScan.all(catalog).map(Source::of).forEach(this::examine);
       }
-    } while (size() > known);
+    } while (size() > sizeBefore);
   }
 
   private int size() {
@@ -53,12 +53,12 @@ final class CopyOrigins {
     if (copy.producer().isPresent() || source.isLocal()) {
       return;
     }
-    boolean whole = CopyTrace.isWhole(copy, source);
-    if (!whole || source.producer().isPresent() || mayBeDerived(source.content())) {
+    boolean isCompleteCopy = CopyTrace.isCompleteCopy(copy, source);
+    if (!isCompleteCopy || source.producer().isPresent() || mayBeDerived(source.content())) {
       possiblyDerivedContents.add(copy.content());
     }
-    if (whole) {
-      result(source).ifPresent(result -> add(copy, result));
+    if (isCompleteCopy) {
+      originalResult(source).ifPresent(result -> add(copy, result));
     }
   }
 
@@ -66,7 +66,7 @@ final class CopyOrigins {
     if (copiedResultIds.contains(version.version())) {
       existingResults.put(version.version(), version);
     } else if (version.producer().isEmpty()) {
-      result(version).ifPresent(result -> add(version, result));
+      originalResult(version).ifPresent(result -> add(version, result));
     }
   }
 
@@ -78,7 +78,7 @@ final class CopyOrigins {
 
   /// Returns the version itself if it is a job result, or else the result of which it is a complete
   /// copy.
-  Optional<Source> result(Source version) {
+  Optional<Source> originalResult(Source version) {
     return Optional.of(version)
         .filter(it -> it.producer().isPresent())
         .or(() -> Optional.ofNullable(resultByCopy.get(version.version())))

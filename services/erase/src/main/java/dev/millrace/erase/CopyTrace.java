@@ -29,41 +29,45 @@ record CopyTrace(TraceResults results, DerivationClassifier classifier) {
       // The sources are local files, so the copy is the archive of a folder sent with `--ship`. Its
       // other files may contain other people's data, so it is at best MIXED.
       sources.stream()
-          .flatMap(file -> classifier.asLocal(file).stream())
+          .flatMap(file -> classifier.classifyLocalFile(file).stream())
           .reduce(Derivation::closer)
           .ifPresent(it ->
-              results.expect(
+              results.recordDerivation(
                   copy.version(),
                   it.noCloserThan(DerivationDistance.MIXED)
-                      .because("a shipped folder with the bytes of " + it.reason())));
+                      .withReason("a shipped folder with the bytes of " + it.reason())));
       return;
     }
     // If the copy has the same content as its only source, only a proven derivation is passed on.
     // Suspicion based on equal content is checked separately, for the copy itself.
     Optional<Derivation> traced =
         sources.size() == 1 && first.content().equals(copy.content())
-            ? classifier.proven(first, () -> "").map(it -> it.because("a copy of " + it.reason()))
+            ? classifier
+                .provenDerivation(first, () -> "")
+                .map(it -> it.withReason("a copy of " + it.reason()))
             : ofCopy(copy.takenBytes(), sources);
     traced.ifPresent(derivation -> {
-      results.expect(copy, derivation);
+      results.recordDerivation(copy, derivation);
       if (copy.producer().isEmpty()) {
-        results.expectContent(copy, derivation);
+        results.recordContent(copy, derivation);
       }
     });
     // Clients move a large file by copying it whole and deleting the source, so if the copy must be
     // erased, so must its source. The exception is a source that is a job result, which is
     // classified by its inputs: a copy that is only POSSIBLE doesn't implicate it.
-    if (isWhole(copy, first) && !results.isSpared(copy.version())) {
-      boolean sourceIsUpload = classifier.origins().result(first).isEmpty();
-      Derivation.closest(results.named(copy.version()), results.sharing(copy))
+    if (isCompleteCopy(copy, first) && !results.isSpared(copy.version())) {
+      boolean sourceIsUpload = classifier.origins().originalResult(first).isEmpty();
+      Derivation.closest(
+              results.derivationWithName(copy.version()), results.derivationOfSharedData(copy))
           .filter(it -> sourceIsUpload || it.group().within(DerivationDistance.MIXED))
-          .ifPresent(
-              it -> results.expect(first, it.because("a copy or another name of " + it.reason())));
+          .ifPresent(it ->
+              results.recordDerivation(
+                  first, it.withReason("a copy or another name of " + it.reason())));
     }
   }
 
   /// Returns whether a copy consists of all the bytes of a source and nothing else.
-  static boolean isWhole(Source copy, Source source) {
+  static boolean isCompleteCopy(Source copy, Source source) {
     return source.takenBytes() == source.content().sizeBytes()
         && source.takenBytes() == copy.takenBytes();
   }
@@ -76,13 +80,15 @@ record CopyTrace(TraceResults results, DerivationClassifier classifier) {
       derivations.add(Optional.empty()); // The other bytes were uploaded.
     }
     return Derivation.ofAll(derivations)
-        .map(derivation -> derivation.because("a copy of bytes of " + derivation.reason()));
+        .map(derivation -> derivation.withReason("a copy of bytes of " + derivation.reason()));
   }
 
   private Optional<Derivation> ofSource(Source source) {
     return classifier
-        .proven(source, () -> "")
+        .provenDerivation(source, () -> "")
         .or(() ->
-            classifier.suspected(source).map(it -> it.because("a file (" + it.reason() + ")")));
+            classifier
+                .suspectedDerivation(source)
+                .map(it -> it.withReason("a file (" + it.reason() + ")")));
   }
 }

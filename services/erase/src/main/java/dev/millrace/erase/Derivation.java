@@ -7,7 +7,7 @@ import java.util.Optional;
 /// How closely a file version or job is related to the files being erased, and the explanation to
 /// show the user, such as "a copy of lab/a.txt".
 record Derivation(DerivationDistance group, String reason) {
-  Derivation because(String other) {
+  Derivation withReason(String other) {
     return new Derivation(group, other);
   }
 
@@ -49,6 +49,6 @@ record Derivation(DerivationDistance group, String reason) {
                 ? closest
                 : closest
                     .noCloserThan(DerivationDistance.MIXED)
-                    .because(closest.reason + " and other files"));
+                    .withReason(closest.reason + " and other files"));
   }
 }

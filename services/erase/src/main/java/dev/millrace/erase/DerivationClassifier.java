@@ -24,19 +24,21 @@ record DerivationClassifier(
   /// derivation's reason describes the version.
   ///
   /// @param key supplies the key under which the version was originally stored
-  Optional<Derivation> proven(Source source, Supplier<String> key) {
+  Optional<Derivation> provenDerivation(Source source, Supplier<String> key) {
     return results.isSpared(source.version())
         ? Optional.empty()
         : Derivation.closest(
-            results.named(source.version()), results.sharing(source), asResult(source, key));
+            results.derivationWithName(source.version()),
+            results.derivationOfSharedData(source),
+            classifyJobResult(source, key));
   }
 
-  Optional<Derivation> asResult(Source source, Supplier<String> key) {
+  Optional<Derivation> classifyJobResult(Source source, Supplier<String> key) {
     return source
         .producer()
         .flatMap(results::job)
-        .flatMap(job -> job.ofResult(source.version(), source.mark(), key))
-        .map(it -> it.because("a result made from " + it.reason()));
+        .flatMap(job -> job.derivationOfResult(source.version(), source.mark(), key))
+        .map(it -> it.withReason("a result made from " + it.reason()));
   }
 
   /// Returns whether a version is Millrace's own copy of a local file.
@@ -47,32 +49,32 @@ record DerivationClassifier(
 
   /// Returns the derivation of a local file, with the name of the equal version as the reason.
   /// Equal content is sufficient here, because the original is outside the store.
-  Optional<Derivation> asLocal(Source file) {
-    return asLocal(identicalContent.findMatch(file.content()));
+  Optional<Derivation> classifyLocalFile(Source file) {
+    return classifyLocalFile(identicalContent.findMatch(file.content()));
   }
 
-  Optional<Derivation> asLocal(Optional<TracedVersion> withSameContent) {
+  Optional<Derivation> classifyLocalFile(Optional<TracedVersion> withSameContent) {
     return withSameContent.filter(this::isDistinctive).map(other -> other.derivationTo(""));
   }
 
   /// Returns the reason to suspect that an existing version belongs to the erased files.
-  Optional<Derivation> suspected(StoredVersion version) {
-    return suspected(Source.of(version), identicalContent.findMatch(version), true);
+  Optional<Derivation> suspectedDerivation(StoredVersion version) {
+    return suspectedDerivation(Source.of(version), identicalContent.findMatch(version), true);
   }
 
   /// Returns the reason to suspect that a source version belonged to the erased files. Nobody can
   /// inspect a version that no longer exists, so anything derived from it is only reported, not
   /// destroyed.
-  Optional<Derivation> suspected(Source source) {
+  Optional<Derivation> suspectedDerivation(Source source) {
     return results.isSpared(source.version()) || source.content().sizeBytes() == 0
         ? Optional.empty()
-        : suspected(source, identicalContent.findMatch(source.content()), false)
+        : suspectedDerivation(source, identicalContent.findMatch(source.content()), false)
             .map(it -> it.noCloserThan(DerivationDistance.UNTRACED));
   }
 
-  private Optional<Derivation> suspected(
+  private Optional<Derivation> suspectedDerivation(
       Source version, Optional<TracedVersion> withSameContent, boolean exists) {
-    Optional<Source> result = origins.result(version);
+    Optional<Source> result = origins.originalResult(version);
     if (result.isPresent()) {
       return suspectedResult(
           result.get(),
@@ -107,7 +109,7 @@ record DerivationClassifier(
                 ? Optional.empty()
                 : results.sameOutput(result).map(DerivationClassifier::equalTo),
             hasInputMark ? results.ofGoneResult(result) : Optional.empty());
-    Optional<Derivation> doubt =
+    Optional<Derivation> unconfirmed =
         Derivation.closest(
             withSameContent
                 .filter(other ->
@@ -115,7 +117,7 @@ record DerivationClassifier(
                         .producer(other)
                         .map(producer -> producer.equals(job) && !hasInputMark && !original)
                         .orElse(
-                            results.has(other.id())
+                            results.foundExisting(other.id())
                                 && other.lead().group().within(DerivationDistance.MIXED)))
                 .map(DerivationClassifier::equalTo),
             results.ofGoneResult(result.beforeFormat11()),
@@ -124,10 +126,11 @@ record DerivationClassifier(
                 : results
                     .job(job)
                     .map(TracedJob::closest)
-                    .map(it -> it.because("an unknown output of a job that read " + it.reason())));
+                    .map(it ->
+                        it.withReason("an unknown output of a job that read " + it.reason())));
     return Derivation.closest(
         sameOutput.map(it -> it.noCloserThan(DerivationDistance.POSSIBLE)),
-        doubt.map(it -> it.noCloserThan(DerivationDistance.UNTRACED)));
+        unconfirmed.map(it -> it.noCloserThan(DerivationDistance.UNTRACED)));
   }
 
   private boolean isDistinctive(TracedVersion version) {

@@ -16,18 +16,18 @@ import java.util.List;
 ///   isn't erased
 record EraseOrder(KeyScope target, Group upTo, List<KeyScope> except, long storedUntilMillis) {
   static final Kind<EraseOrder> KIND =
-      new Kind<>("erasure", EraseOrder.class, Kind.Access.NONE).since(FeatureFormat.INDEXES);
+      new Kind<>("erasure", EraseOrder.class, Kind.Access.NONE).sinceFormat(FeatureFormat.INDEXES);
 
   /// Returns whether a name is in the target and not excluded.
   boolean covers(KeyScope name) {
-    return target.covers(name) && !excepts(name);
+    return target.covers(name) && !excludes(name);
   }
 
-  boolean names(KeyScope name, long millis) {
+  boolean coversAt(KeyScope name, long millis) {
     return covers(name) && millis <= storedUntilMillis;
   }
 
-  boolean excepts(KeyScope name) {
+  boolean excludes(KeyScope name) {
     return except.stream().anyMatch(scope -> scope.covers(name));
   }
 }

@@ -27,29 +27,29 @@ import java.util.stream.Stream;
 ///
 /// @param versions the versions to destroy
 /// @param locked the versions that would be destroyed if they had no object lock
-/// @param apart the related versions that are kept, because they could equally come from other
-///   files or their group wasn't requested
+/// @param kept the related versions that are kept, because they could equally come from other files
+///   or their group wasn't requested
 /// @param jobs the jobs to stop and redact. Their records are deleted if none of their results
 ///   remain
-/// @param liveElsewhere the current versions of users' files outside the files and folders that the
-///   user named
+/// @param currentOutsideTarget the current versions of users' files outside the files and folders
+///   that the user named
 record ErasePlan(
     List<TracedVersion> versions,
     List<TracedVersion> locked,
-    List<TracedVersion> apart,
+    List<TracedVersion> kept,
     List<TracedJob> jobs,
     List<FileAnalysis> analyses,
     List<FileLink> links,
-    Set<VersionId> liveElsewhere) {
+    Set<VersionId> currentOutsideTarget) {
   /// Builds the plan from the findings of a trace.
   ///
-  /// @param named the files and folders whose share links are revoked, whichever version they point
-  ///   to
+  /// @param targets the files and folders whose share links are revoked, whichever version they
+  ///   point to
   /// @param upTo the most distantly related group to destroy
   static ErasePlan of(
       Catalog catalog,
       ErasureScope erasureScope,
-      List<KeyScope> named,
+      List<KeyScope> targets,
       TraceResults results,
       Group upTo,
       long nowMillis) {
@@ -63,17 +63,18 @@ record ErasePlan(
             .all()
             .filter(analysis -> {
               long millis = startMillis(catalog, analysis, nowMillis);
-              return isNamed(catalog, erasureScope, analysis.result(), millis)
+              return isRequested(catalog, erasureScope, analysis.result(), millis)
                   || results
                       .job(analysis.job())
-                      .map(job -> job.whole().group().within(upTo))
-                      .orElseGet(() -> isNamed(catalog, erasureScope, analysis.mainFile(), millis));
+                      .map(job -> job.combined().group().within(upTo))
+                      .orElseGet(
+                          () -> isRequested(catalog, erasureScope, analysis.mainFile(), millis));
             })
             .toList();
     Stream<FileLink> byName =
         new FileLinks(catalog)
-            .within(named).stream()
-                .filter(link -> erasureScope.names(link.scope(), link.createdMillis()));
+            .within(targets).stream()
+                .filter(link -> erasureScope.coversAt(link.scope(), link.createdMillis()));
     return new ErasePlan(
         requested.stream().filter(isLocked.negate()).toList(),
         requested.stream().filter(isLocked).toList(),
@@ -84,10 +85,10 @@ record ErasePlan(
         results.existing().stream()
             .filter(it -> !it.bucket().system() && !it.name().folder())
             .filter(it ->
-                !named.isEmpty() && named.stream().noneMatch(scope -> scope.covers(it.name())))
+                !targets.isEmpty() && targets.stream().noneMatch(scope -> scope.covers(it.name())))
             .filter(it ->
                 new UncheckedVersionLookup(catalog)
-                    .current(it.name())
+                    .currentVersions(it.name())
                     .anyMatch(now -> now.version().equals(it.id())))
             .map(TracedVersion::id)
             .collect(Collectors.toSet()));
@@ -96,17 +97,17 @@ record ErasePlan(
   /// Returns whether a file or folder is one that the user asked to erase. A matching name isn't
   /// enough: in a restored catalog, the name may belong to an unrelated file that was later moved
   /// away.
-  private static boolean isNamed(
+  private static boolean isRequested(
       Catalog catalog, ErasureScope erasureScope, KeyScope scope, long millis) {
     var versions = new UncheckedVersionLookup(catalog);
-    return erasureScope.names(scope, millis)
+    return erasureScope.coversAt(scope, millis)
         && versions
-            .current(scope)
+            .currentVersions(scope)
             .limit(1)
             .flatMap(file -> versions.find(file.in(scope.bucket())).stream())
             .allMatch(file ->
                 erasureScope.derivation(file).isPresent()
-                    || !erasureScope.names(scope, file.storedMillis()));
+                    || !erasureScope.coversAt(scope, file.storedMillis()));
   }
 
   /// Returns when an analysis started, which is normally the timestamp in its job id. After the
@@ -117,7 +118,7 @@ record ErasePlan(
     return millis <= nowMillis
         ? millis
         : new UncheckedVersionLookup(catalog)
-            .current(analysis.result())
+            .currentVersions(analysis.result())
             .limit(1)
             .mapToLong(Listed::storedMillis)
             .reduce(millis, Math::min);
@@ -126,7 +127,7 @@ record ErasePlan(
   /// Returns a plan that also destroys these locked versions.
   ErasePlan including(List<TracedVersion> unlocked) {
     List<TracedVersion> all = Stream.concat(versions.stream(), unlocked.stream()).toList();
-    return new ErasePlan(all, List.of(), apart, jobs, analyses, links, liveElsewhere);
+    return new ErasePlan(all, List.of(), kept, jobs, analyses, links, currentOutsideTarget);
   }
 
   /// Returns the links to these versions. A link to a name is included if the latest version of
@@ -134,7 +135,7 @@ record ErasePlan(
   private static Stream<FileLink> linksTo(Catalog catalog, List<TracedVersion> versions) {
     Set<VersionId> ids = versions.stream().map(TracedVersion::id).collect(Collectors.toSet());
     return new FileLinks(catalog)
-            .to(
+            .pointingTo(
                 versions.stream()
                     .map(TracedVersion::name)
                     .filter(name -> !name.folder())
@@ -178,7 +179,7 @@ record ErasePlan(
   }
 
   List<Item> items(List<TracedVersion> some) {
-    return some.stream().filter(it -> !it.untraced()).map(this::item).toList();
+    return some.stream().filter(it -> !it.hasAmbiguousOrigin()).map(this::item).toList();
   }
 
   private Item item(TracedVersion version) {
@@ -189,7 +190,7 @@ record ErasePlan(
         version.content().sizeBytes(),
         version.lead().group().toGroup(),
         version.lead().reason(),
-        liveElsewhere.contains(version.id()));
+        currentOutsideTarget.contains(version.id()));
   }
 
   static Item item(String kind, String name, String reason) {

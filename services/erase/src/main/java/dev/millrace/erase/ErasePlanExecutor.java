@@ -106,12 +106,12 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
   /// Deletes the job records that nothing refers to. The record of a job whose results were copied
   /// is kept, unless the job read only erased files. It starts with the newest, because jobs refer
   /// to earlier jobs.
-  void forget(List<TracedJob> jobs) {
+  void deleteUnusedJobRecords(List<TracedJob> jobs) {
     Set<JobId> copied = SourceRecords.copiedJobs(catalog::query);
     for (JobId id :
         jobs.stream()
-            .filter(
-                job -> job.whole().group() == DerivationDistance.OWN || !copied.contains(job.id()))
+            .filter(job ->
+                job.combined().group() == DerivationDistance.OWN || !copied.contains(job.id()))
             .map(TracedJob::id)
             .sorted(Comparator.reverseOrder())
             .toList()) {

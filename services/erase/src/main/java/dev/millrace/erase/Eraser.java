@@ -44,7 +44,7 @@ final class Eraser {
   private static final int MAX_ROUNDS = 8;
 
   /// The number of records that fit into one command even if they have the longest possible names.
-  private static final int COMMAND_RECORDS = 250;
+  private static final int MAX_RECORDS_PER_COMMAND = 250;
 
   /// The result of one search.
   record Round(
@@ -87,20 +87,20 @@ final class Eraser {
                 parts.catalog(),
                 parts.keys(),
                 Set.of(order.target()),
-                order::excepts,
+                order::excludes,
                 earlier.stream()
                     .filter(it -> order.covers(it.name()))
                     .collect(Collectors.toMap(TracedVersion::id, TracedVersion::lead))));
     var trace =
         new ErasureTrace(
             parts.catalog(), parts.keys(), Optional.of(parts.content()), named, MAX_VERSIONS);
-    earlier.stream().filter(it -> !order.excepts(it.name())).forEach(trace.results()::add);
+    earlier.stream().filter(it -> !order.excludes(it.name())).forEach(trace.results()::add);
     List<UnfinishedUpload> uploads =
         UnfinishedUpload.within(parts.catalog(), order.target()).stream()
             .filter(upload ->
                 versions
-                    .current(upload.parts())
-                    .anyMatch(part -> order.names(upload.file(), part.createdMillis())))
+                    .currentVersions(upload.parts())
+                    .anyMatch(part -> order.coversAt(upload.file(), part.createdMillis())))
             .toList();
     for (UnfinishedUpload upload : uploads) {
       versions
@@ -108,7 +108,7 @@ final class Eraser {
           .forEach(part ->
               trace
                   .results()
-                  .expect(
+                  .recordDerivation(
                       part.version(),
                       new Derivation(
                           DerivationDistance.OWN, "a part of an upload to " + upload.file())));
@@ -139,7 +139,7 @@ final class Eraser {
     Map<JobId, TracedJob> jobs = new HashMap<>();
     Round round = first;
     for (int count = 0; count < MAX_ROUNDS; count++) {
-      remember(round);
+      recordBeforeDestroying(round);
       for (TracedJob job : round.plan().jobs()) {
         if (jobs.put(job.id(), job) == null) {
           cancel.accept(job.id());
@@ -152,7 +152,7 @@ final class Eraser {
       if (round.plan().versions().isEmpty()
           && round.plan().jobs().stream().map(TracedJob::id).allMatch(jobs::containsKey)) {
         round.plan().items(round.plan().locked()).forEach(destroyed::remove);
-        executor.forget(List.copyOf(jobs.values()));
+        executor.deleteUnusedJobRecords(List.copyOf(jobs.values()));
         executor.removeLoneMarkers(order.target());
         end(id, round);
         return round;
@@ -168,27 +168,27 @@ final class Eraser {
     return List.copyOf(destroyed);
   }
 
-  private void remember(Round round) {
-    store(round);
+  private void recordBeforeDestroying(Round round) {
+    storeTracedVersions(round);
     // Compare with the stored list first, because a former name may already be listed there with a
     // later cutoff time.
-    ErasureMarks.of(parts, round).since(ErasedList.read(parts.catalog())).addTo(parts.catalog());
+    ErasureMarks.of(parts, round).notIn(ErasedList.read(parts.catalog())).addTo(parts.catalog());
     parts.listFile().update();
   }
 
-  private void store(Round round) {
+  private void storeTracedVersions(Round round) {
     List<TracedVersion> found = round.trace().results().existing();
-    boolean all =
-        found.stream().noneMatch(TracedVersion::untraced)
-            || records.inForce(FeatureFormat.RELEASE_05);
+    boolean storesUntraced =
+        found.stream().noneMatch(TracedVersion::hasAmbiguousOrigin)
+            || records.isFormatEnabled(FeatureFormat.RELEASE_05);
     change(
         found.stream()
-            .filter(it -> all || !it.untraced())
+            .filter(it -> storesUntraced || !it.hasAmbiguousOrigin())
             .map(it -> TracedVersion.KIND.put(keyPrefix + it.id(), it)));
   }
 
   private void end(String id, Round last) {
-    store(last);
+    storeTracedVersions(last);
     new FolderDeletions(parts.catalog()).forget(order.target());
     Set<KeyScope> names = new HashSet<>(Set.of(order.target()));
     records.stream(TracedVersion.KIND, keyPrefix).forEach(row -> names.add(row.value().name()));
@@ -202,6 +202,6 @@ final class Eraser {
   }
 
   private void change(Stream<RecordChange> changes) {
-    changes.gather(Gatherers.windowFixed(COMMAND_RECORDS)).forEach(records::change);
+    changes.gather(Gatherers.windowFixed(MAX_RECORDS_PER_COMMAND)).forEach(records::change);
   }
 }

@@ -43,8 +43,8 @@ final class ErasureMarks {
     Stream.concat(former.foreign().stream(), former.renamedAway().stream())
         .forEach(id -> mark(ErasureHashes.moved(id)));
 
-    Stream.concat(former.own().stream(), results.gone(order.upTo()))
-        .filter(id -> !results.has(id))
+    Stream.concat(former.own().stream(), results.goneVersions(order.upTo()))
+        .filter(id -> !results.foundExisting(id))
         .forEach(id -> mark(ErasureHashes.version(id)));
     if (order.upTo() != Group.OWN) {
       mark(ErasureHashes.withMixed(order.storedUntilMillis()));
@@ -52,9 +52,9 @@ final class ErasureMarks {
   }
 
   private void markPlan(EraseParts parts, ErasePlan plan) {
-    Stream.concat(plan.locked().stream(), plan.apart().stream()).forEach(it -> markAsKept(it.id()));
+    Stream.concat(plan.locked().stream(), plan.kept().stream()).forEach(it -> markAsKept(it.id()));
     plan.jobs().stream()
-        .filter(job -> job.outputs().isEmpty() && job.whole().group().within(order.upTo()))
+        .filter(job -> job.outputs().isEmpty() && job.combined().group().within(order.upTo()))
         .forEach(job -> mark(ErasureHashes.job(job.id())));
     for (TracedVersion version : plan.versions()) {
       mark(ErasureHashes.version(version.id()));

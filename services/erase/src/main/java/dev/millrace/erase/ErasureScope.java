@@ -12,11 +12,11 @@ import java.util.Optional;
 /// related to those files, and why.
 interface ErasureScope {
   /// The derivation of a version that was asked to be erased.
-  Derivation NAMED = new Derivation(DerivationDistance.OWN, "a version of a named file");
+  Derivation REQUESTED = new Derivation(DerivationDistance.OWN, "a version of a named file");
 
   /// Returns whether the erasure covers an item that currently has this name and was created at
   /// this time.
-  boolean names(KeyScope name, long millis);
+  boolean coversAt(KeyScope name, long millis);
 
   /// Returns the derivation of a version that was asked to be erased, even if `exempts` excludes
   /// the version. Returns empty for other versions.
@@ -24,7 +24,7 @@ interface ErasureScope {
 
   /// Returns how closely a version that had this name at this time is related to the files being
   /// erased, or empty if it is unrelated. The version may no longer exist.
-  Optional<DerivationDistance> ofEarlier(VersionId id, KeyScope name, long millis);
+  Optional<DerivationDistance> distanceOfEarlierVersion(VersionId id, KeyScope name, long millis);
 
   /// Returns whether a version is excluded from the erasure. Such a version isn't destroyed, and
   /// the search doesn't continue from it.

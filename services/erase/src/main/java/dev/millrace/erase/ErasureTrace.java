@@ -53,7 +53,7 @@ final class ErasureTrace {
   }
 
   /// Returns the files that might contain erased data, but couldn't be read to compare them.
-  Stream<KeyScope> uncompared() {
+  Stream<KeyScope> unreadableFiles() {
     return Stream.concat(identicalContent.unreadable().stream(), unreadableArchives.stream());
   }
 

@@ -176,11 +176,11 @@ public final class Erasures implements AutoCloseable {
     var sources = new OtherRecoverySources(parts.catalog(), round);
     boolean backedUp = !BackupWithErasedData.of(parts.catalog(), nowMillis).isEmpty();
     List<Item> elsewhere =
-        Stream.concat(sources.inputs(), backedUp ? sources.mixedInSnapshots() : Stream.empty())
+        Stream.concat(sources.inputs(), backedUp ? sources.mixedResultsInBackups() : Stream.empty())
             .toList();
     List<TracedVersion> cached = cached(round.plan().versions());
     List<Remain> untraced = UntracedResults.find(parts.catalog(), round.trace());
-    List<Remain> remains = new ArrayList<>(untraced);
+    List<Remain> leftovers = new ArrayList<>(untraced);
     if (!request.dryRun()) {
       String subject =
           "%s groups=%s versions=%s"
@@ -190,19 +190,19 @@ public final class Erasures implements AutoCloseable {
                   round.plan().versions().size());
       var records = new Records(parts.catalog());
       records.change(
-          List.of(EraseOrder.KIND.put(id, order), audit.entry(caller, "erase", subject)));
+          List.of(EraseOrder.KIND.put(id, order), audit.entryAsChange(caller, "erase", subject)));
       round = eraser.finish(id, round, this::cancel);
       items = eraser.destroyed();
       awaitCacheEviction(cached)
           .forEach(it ->
-              remains.add(
+              leftovers.add(
                   new Remain(
                       "cache",
                       "encrypted parts of %s in the caches of nodes, until the leading master answers"
                           .formatted(it.name()),
                       Optional.empty())));
     }
-    remains.addAll(RemainingData.of(parts, round));
+    leftovers.addAll(RemainingData.of(parts, round));
     TraceResults remaining = round.trace().results();
     return new Erasure(
         target.toString(),
@@ -217,9 +217,9 @@ public final class Erasures implements AutoCloseable {
                             it.name().toString(),
                             "parts that nodes have cached for a link")))
             .toList(),
-        Stream.concat(round.plan().items(round.plan().apart()).stream(), elsewhere.stream())
+        Stream.concat(round.plan().items(round.plan().kept()).stream(), elsewhere.stream())
             .toList(),
-        remains,
+        leftovers,
         !request.dryRun()
             && remaining.existing().isEmpty()
             && remaining.sparedNames().isEmpty()
@@ -230,7 +230,7 @@ public final class Erasures implements AutoCloseable {
   /// Fails if a move involves the target, because a folder that is being moved has files under both
   /// names. Other moves wait for the erasure.
   private void requireNoMove(KeyScope target) {
-    if (Moves.pending(new Records(parts.catalog())).stream()
+    if (Moves.pendingRenames(new Records(parts.catalog())).stream()
         .flatMap(rename -> Stream.of(rename.from(), rename.to()))
         .anyMatch(name -> name.covers(target) || target.covers(name))) {
       throw new MillraceException(

@@ -39,19 +39,19 @@ final class FormerNames {
   /// One move on the way that some versions took to the erasure's target.
   ///
   /// @param ids the versions that went on to reach the target
-  /// @param whole whether the file's whole history continued to the target. `mv` moves only one
-  ///   version
-  private record Hop(MoveRecord move, Set<VersionId> ids, boolean whole) {}
+  /// @param wholeHistory whether the file's whole history continued to the target. `mv` moves only
+  ///   one version
+  private record Hop(MoveRecord move, Set<VersionId> ids, boolean wholeHistory) {}
 
   private final Catalog catalog;
   private final Set<Hop> hops = new HashSet<>();
 
   /// The versions that were moved to the target, or within it, and are not foreign.
-  private final Set<VersionId> own = new HashSet<>();
+  private final Set<VersionId> belongingVersions = new HashSet<>();
 
   /// Versions that must not be erased: they were moved out of the target or one of its former
   /// paths, or moved in after the cutoff.
-  private final Set<VersionId> foreign = new HashSet<>();
+  private final Set<VersionId> foreignVersions = new HashSet<>();
 
   /// The source versions of `mv` commands that renamed a file from inside the target to outside it.
   private final Set<VersionId> renamedAway = new HashSet<>();
@@ -74,9 +74,9 @@ final class FormerNames {
     for (MoveRecord move : moves) {
       boolean late = move.timeMillis() > untilMillis && !inside.test(move.from());
       if (!inside.test(move.to()) || late) {
-        foreign.addAll(versionsMovedIn(move));
+        foreignVersions.addAll(versionsMovedIn(move));
       } else if (!inside.test(move.from())) {
-        versionsMovedIn(move).forEach(foreign::remove);
+        versionsMovedIn(move).forEach(foreignVersions::remove);
       }
       if (late) {
         lateNames.add(move.to());
@@ -84,7 +84,7 @@ final class FormerNames {
     }
     for (MoveRecord move : moves) {
       Set<VersionId> ids = new HashSet<>(versionsMovedIn(move));
-      if (ids.removeIf(foreign::contains) && inside.test(move.from())) {
+      if (ids.removeIf(foreignVersions::contains) && inside.test(move.from())) {
         vacatedMillis.put(move.from(), move.timeMillis());
         move.copy().ifPresent(_ -> renamedAway.addAll(move.versions()));
       }
@@ -97,8 +97,8 @@ final class FormerNames {
         .flatMap(name ->
             movesInvolving(name).stream().filter(it -> it.whole() || it.from().equals(name)))
         .flatMap(move -> move.versions().stream())
-        .filter(id -> !own.contains(id))
-        .forEach(foreign::add);
+        .filter(id -> !belongingVersions.contains(id))
+        .forEach(foreignVersions::add);
   }
 
   /// Returns the moves from and to a scope, oldest first.
@@ -123,18 +123,20 @@ final class FormerNames {
       if (!hops.add(hop)) {
         continue;
       }
-      boolean whole = hop.whole && move.whole();
-      if (whole) {
-        move.versions().stream().filter(id -> !foreign.contains(id)).forEach(own::add);
+      boolean wholeHistory = hop.wholeHistory && move.whole();
+      if (wholeHistory) {
+        move.versions().stream()
+            .filter(id -> !foreignVersions.contains(id))
+            .forEach(belongingVersions::add);
         formerMillis.merge(move.from(), move.timeMillis(), Math::max);
       }
-      Set<VersionId> before = whole || !move.whole() ? Set.copyOf(move.versions()) : hop.ids;
+      Set<VersionId> before = wholeHistory || !move.whole() ? Set.copyOf(move.versions()) : hop.ids;
       earlier(catalog, move.from(), move.sequence())
           .forEach(it -> {
             Set<VersionId> ids = new HashSet<>(versionsMovedIn(it));
             ids.retainAll(before);
             if (!ids.isEmpty()) {
-              open.push(new Hop(it, ids, whole));
+              open.push(new Hop(it, ids, wholeHistory));
             }
           });
     }
@@ -192,11 +194,11 @@ final class FormerNames {
   }
 
   Set<VersionId> own() {
-    return own;
+    return belongingVersions;
   }
 
   Set<VersionId> foreign() {
-    return foreign;
+    return foreignVersions;
   }
 
   Set<VersionId> renamedAway() {

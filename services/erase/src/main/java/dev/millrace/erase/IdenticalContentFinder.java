@@ -26,7 +26,7 @@ final class IdenticalContentFinder {
   private static final int MAX_DIGESTS = 100_000;
   private static final int MAX_UNREADABLE = 100;
 
-  private record LookupKey(ContentTag content, boolean whole) {}
+  private record LookupKey(ContentTag content, boolean wholeFile) {}
 
   private final UncheckedVersionLookup versions;
   private final Optional<ContentStore> content;
@@ -72,24 +72,24 @@ final class IdenticalContentFinder {
   }
 
   Optional<TracedVersion> findMatch(StoredVersion version) {
-    ContentTag own = ContentTag.of(version);
-    Optional<TracedVersion> byEtag = results.withContent(own);
-    List<TracedVersion> sameSize = bySize.getOrDefault(own.sizeBytes(), List.of());
+    ContentTag tag = ContentTag.of(version);
+    Optional<TracedVersion> byEtag = results.withContent(tag);
+    List<TracedVersion> sameSize = bySize.getOrDefault(tag.sizeBytes(), List.of());
     boolean etagIsConclusive =
-        !own.opaque()
+        !tag.opaque()
             && !version.stored().details().encryption().byCustomer()
-            && !opaqueSizes.contains(own.sizeBytes());
+            && !opaqueSizes.contains(tag.sizeBytes());
     if (sameSize.isEmpty()
         || etagIsConclusive
         || byEtag.filter(it -> it.lead().group() == DerivationDistance.OWN).isPresent()) {
       return byEtag;
     }
     ObjectRef ref = ObjectRef.of(version);
-    Optional<String> endsDigest = digest(ref, own, false);
+    Optional<String> endsDigest = digest(ref, tag, false);
     List<TracedVersion> sameEnds =
         bySizeAndEnds
             .computeIfAbsent(
-                own.sizeBytes(),
+                tag.sizeBytes(),
                 _ ->
                     sameSize.stream()
                         .collect(
@@ -97,7 +97,7 @@ final class IdenticalContentFinder {
             .getOrDefault(endsDigest, List.of());
     return endsDigest.isEmpty() || sameEnds.isEmpty()
         ? byEtag
-        : digest(ref, own, true).flatMap(md5 -> withMd5(sameEnds, md5)).or(() -> byEtag);
+        : digest(ref, tag, true).flatMap(md5 -> withMd5(sameEnds, md5)).or(() -> byEtag);
   }
 
   /// Finds a traced version with the same content as a version that no longer exists.
@@ -118,19 +118,19 @@ final class IdenticalContentFinder {
         .findFirst();
   }
 
-  private Optional<String> digest(ObjectRef ref, ContentTag contentTag, boolean whole) {
+  private Optional<String> digest(ObjectRef ref, ContentTag contentTag, boolean wholeFile) {
     if (digests.size() > MAX_DIGESTS) {
       digests.clear();
     }
-    return digests.computeIfAbsent(new LookupKey(contentTag, whole), _ -> read(ref, whole));
+    return digests.computeIfAbsent(new LookupKey(contentTag, wholeFile), _ -> read(ref, wholeFile));
   }
 
-  private Optional<String> read(ObjectRef ref, boolean whole) {
+  private Optional<String> read(ObjectRef ref, boolean wholeFile) {
     Optional<StoredVersion> version = versions.find(ref);
     ContentStore store = content.orElseThrow();
     try {
-      return version.map(
-          it -> whole ? ContentDigests.ofWhole(store, it) : ContentDigests.ofEnds(store, it));
+      return version.map(it ->
+          wholeFile ? ContentDigests.ofAllBytes(store, it) : ContentDigests.ofEnds(store, it));
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.INTERRUPTED) {
         throw e;

@@ -49,7 +49,7 @@ record JobTrace(
             .toList();
     Set<String> erasedBaseNames =
         results.existing().stream()
-            .filter(it -> scope.names(it.name(), it.createdMillis()))
+            .filter(it -> scope.coversAt(it.name(), it.createdMillis()))
             .map(it -> KeyPaths.name(it.key().value()))
             .collect(Collectors.toSet());
     Set<ContentTag> unscannedContents = new HashSet<>();
@@ -124,11 +124,11 @@ record JobTrace(
       List<Optional<Derivation>> all =
           Stream.concat(inputs.stream(), furtherFileDerivations.stream()).toList();
       return Derivation.ofAll(all)
-          .map(whole -> {
+          .map(combined -> {
             Map<Integer, Derivation> byInputIndex =
                 spec.program().settings().each()
                         && table.isEmpty()
-                        && whole.group() != DerivationDistance.OWN
+                        && combined.group() != DerivationDistance.OWN
                     ? outputs(inputs, furtherFileDerivations)
                     : Map.of();
             Map<String, Derivation> byPath = new HashMap<>();
@@ -138,7 +138,7 @@ record JobTrace(
                 job.id(),
                 spec.outputKey(),
                 all.stream().flatMap(Optional::stream).reduce(Derivation::closer).orElseThrow(),
-                whole,
+                combined,
                 byPath,
                 byInputIndex);
           });
@@ -167,29 +167,30 @@ record JobTrace(
       KeyScope name = KeyScope.of(input.bucket(), input.key());
       Optional<Source> source = Optional.ofNullable(sources.get(id));
       if (source.filter(Source::isLocal).isPresent()) {
-        return classifier.asLocal(source.get());
+        return classifier.classifyLocalFile(source.get());
       }
       if (results.isSpared(id)) {
         return Optional.empty();
       }
-      Optional<DerivationDistance> named = scope.ofEarlier(id, name, job.createdMillis());
-      if (named.equals(Optional.of(DerivationDistance.OWN))
+      Optional<DerivationDistance> distanceByName =
+          scope.distanceOfEarlierVersion(id, name, job.createdMillis());
+      if (distanceByName.equals(Optional.of(DerivationDistance.OWN))
           && source.isPresent()
           && mayBeRenamed(source.get(), name)) {
-        named = Optional.of(DerivationDistance.POSSIBLE);
+        distanceByName = Optional.of(DerivationDistance.POSSIBLE);
       }
       Supplier<String> key = () -> FormerNames.originalName(catalog, name, id).path();
       Optional<TracedJob> writer = results.writerOf(id);
       return Derivation.closest(
-              named.map(group -> new Derivation(group, "")),
+              distanceByName.map(group -> new Derivation(group, "")),
               results.derivation(id),
               source.isPresent()
-                  ? classifier.proven(source.get(), key)
-                  : writer.flatMap(it -> it.ofResult(id, Optional.empty(), key)),
-              writer.isPresent() || results.has(id)
+                  ? classifier.provenDerivation(source.get(), key)
+                  : writer.flatMap(it -> it.derivationOfResult(id, Optional.empty(), key)),
+              writer.isPresent() || results.foundExisting(id)
                   ? Optional.empty()
                   : traceDeletedInput(input, source))
-          .map(derivation -> derivation.because(name.toString()));
+          .map(derivation -> derivation.withReason(name.toString()));
     }
 
     /// Returns whether an input whose name is being erased no longer exists, and may have been
@@ -197,11 +198,11 @@ record JobTrace(
     /// the other file has the same content. This also registers the content, so that the next
     /// version scan looks for it.
     private boolean mayBeRenamed(Source source, KeyScope name) {
-      if (results.expectContent(
-          source, ErasureScope.NAMED.because("a former version of " + name))) {
+      if (results.recordContent(
+          source, ErasureScope.REQUESTED.withReason("a former version of " + name))) {
         unscannedContents.add(source.content());
       }
-      return !results.has(source.version())
+      return !results.foundExisting(source.version())
           && (unscannedContents.contains(source.content()) || results.hasPossibleCopy(source));
     }
 
@@ -213,8 +214,8 @@ record JobTrace(
       Optional<Derivation> suspected =
           source
               .filter(it -> DerivationClassifier.isLocalCopy(input.bucket(), it))
-              .flatMap(classifier::asLocal)
-              .or(() -> classifier.suspected(source.get()));
+              .flatMap(classifier::classifyLocalFile)
+              .or(() -> classifier.suspectedDerivation(source.get()));
       return suspected.isPresent() && isGone(input) ? suspected : Optional.empty();
     }
 

@@ -45,7 +45,7 @@ record NameRemoval(Catalog catalog, IdSource ids) {
         .filter(scope -> scope.withAncestors().stream().skip(1).noneMatch(scopes::contains))
         .flatMap(scope ->
             new FormerNames(catalog, scope, scope::covers, Long.MAX_VALUE).moves().stream())
-        .filter(this::isGone)
+        .filter(this::allMovedVersionsAreGone)
         .distinct()
         .sorted(Comparator.comparingLong(MoveRecord::sequence))
         .gather(Gatherers.windowFixed(MOVES_PER_COMMAND))
@@ -55,7 +55,7 @@ record NameRemoval(Catalog catalog, IdSource ids) {
   }
 
   /// Returns whether none of the versions that a move carried still exists.
-  private boolean isGone(MoveRecord move) {
+  private boolean allMovedVersionsAreGone(MoveRecord move) {
     List<VersionId> ids = FormerNames.versionsMovedIn(move);
     return new UncheckedVersionLookup(catalog)
         .list(FormerNames.currentName(catalog, move), true, Optional.empty())

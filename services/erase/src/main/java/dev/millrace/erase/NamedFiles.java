@@ -18,19 +18,19 @@ import java.util.Optional;
 record NamedFiles(EraseOrder order, FormerNames former, RenamedFileHistory fileHistory)
     implements ErasureScope {
   @Override
-  public boolean names(KeyScope name, long millis) {
-    return order.names(name, millis) && !former.arrivedLate(name);
+  public boolean coversAt(KeyScope name, long millis) {
+    return order.coversAt(name, millis) && !former.arrivedLate(name);
   }
 
   @Override
   public Optional<Derivation> derivation(StoredVersion version) {
     KeyScope name = KeyScope.of(version.bucket(), version.key());
-    boolean named =
+    boolean requested =
         order.target().covers(name)
             && version.storedMillis() <= order.storedUntilMillis()
-            && (order.excepts(name) || !former.foreign().contains(version.id()));
-    return named
-        ? fileHistory.derivation(version.id()).or(() -> Optional.of(NAMED))
+            && (order.excludes(name) || !former.foreign().contains(version.id()));
+    return requested
+        ? fileHistory.derivation(version.id()).or(() -> Optional.of(REQUESTED))
         : Optional.empty();
   }
 
@@ -38,7 +38,8 @@ record NamedFiles(EraseOrder order, FormerNames former, RenamedFileHistory fileH
   /// before a move appears in no move record, and may belong to any earlier file with that name, so
   /// it is only a possible match.
   @Override
-  public Optional<DerivationDistance> ofEarlier(VersionId id, KeyScope name, long millis) {
+  public Optional<DerivationDistance> distanceOfEarlierVersion(
+      VersionId id, KeyScope name, long millis) {
     if (former.foreign().contains(id) || fileHistory.derivation(id).isPresent()) {
       return Optional.empty();
     }
@@ -48,12 +49,12 @@ record NamedFiles(EraseOrder order, FormerNames former, RenamedFileHistory fileH
     if (former.movedSince(name, millis)) {
       return Optional.of(DerivationDistance.POSSIBLE);
     }
-    return order.names(name, millis) ? Optional.of(DerivationDistance.OWN) : Optional.empty();
+    return order.coversAt(name, millis) ? Optional.of(DerivationDistance.OWN) : Optional.empty();
   }
 
   @Override
   public boolean exempts(StoredVersion version) {
-    return order.excepts(KeyScope.of(version.bucket(), version.key()))
+    return order.excludes(KeyScope.of(version.bucket(), version.key()))
         || fileHistory.isExcepted(version.id());
   }
 

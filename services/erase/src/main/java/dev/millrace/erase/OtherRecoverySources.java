@@ -34,8 +34,8 @@ record OtherRecoverySources(Catalog catalog, Eraser.Round round) {
   Stream<Item> inputs() {
     TraceResults results = round.trace().results();
     return results.existing().stream()
-        .filter(
-            it -> it.producer().isPresent() && round.named().names(it.name(), it.createdMillis()))
+        .filter(it ->
+            it.producer().isPresent() && round.named().coversAt(it.name(), it.createdMillis()))
         .collect(Collectors.groupingBy(it -> it.producer().orElseThrow()))
         .entrySet()
         .stream()
@@ -46,7 +46,7 @@ record OtherRecoverySources(Catalog catalog, Eraser.Round round) {
         .map(input -> MoveRecord.present(catalog::query, input))
         .distinct()
         .flatMap(input -> new UncheckedVersionLookup(catalog).find(input).stream())
-        .filter(input -> !results.has(input.id()))
+        .filter(input -> !results.foundExisting(input.id()))
         .map(input ->
             new Item(
                 Item.INPUT,
@@ -80,14 +80,14 @@ record OtherRecoverySources(Catalog catalog, Eraser.Round round) {
 
   /// Returns the mixed results, made from both erased and other files, that are no longer in the
   /// store but may still be in a backup.
-  Stream<Item> mixedInSnapshots() {
-    Set<JobId> present =
+  Stream<Item> mixedResultsInBackups() {
+    Set<JobId> jobsWithStoredResults =
         round.trace().results().existing().stream()
             .flatMap(version -> version.producer().stream())
             .collect(Collectors.toSet());
     return round.plan().jobs().stream()
-        .filter(job -> job.outputs().isEmpty() && !present.contains(job.id()))
-        .filter(job -> !job.whole().group().within(round.named().order().upTo()))
+        .filter(job -> job.outputs().isEmpty() && !jobsWithStoredResults.contains(job.id()))
+        .filter(job -> !job.combined().group().within(round.named().order().upTo()))
         .flatMap(traced ->
             unlessMissing(() -> catalog.query(new CatalogQuery.GetJob(traced.id()))).stream()
                 .filter(job -> job.state() == JobState.SUCCEEDED && job.reusedFrom().isEmpty())
@@ -98,6 +98,6 @@ record OtherRecoverySources(Catalog catalog, Eraser.Round round) {
                         Optional.empty(),
                         0,
                         Group.MIXED,
-                        "only in backups, if at all: made from " + traced.whole().reason())));
+                        "only in backups, if at all: made from " + traced.combined().reason())));
   }
 }

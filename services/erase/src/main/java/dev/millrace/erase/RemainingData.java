@@ -32,7 +32,7 @@ final class RemainingData {
     List<Remain> remains = new ArrayList<>();
     round.plan().locked().forEach(version -> remains.add(locked(version, results.lockOf(version))));
     results.existing().stream()
-        .filter(TracedVersion::untraced)
+        .filter(TracedVersion::hasAmbiguousOrigin)
         .map(RemainingData::untraced)
         .forEach(remains::add);
     results
@@ -48,7 +48,7 @@ final class RemainingData {
     }
     round
         .trace()
-        .uncompared()
+        .unreadableFiles()
         .forEach(name ->
             remains.add(
                 new Remain(

@@ -73,7 +73,8 @@ final class RenameTrace {
     do {
       before = renamed.size();
       groups.stream()
-          .filter(copies -> copies.size() > 1 && copies.stream().anyMatch(this::isOfFile))
+          .filter(
+              copies -> copies.size() > 1 && copies.stream().anyMatch(this::belongsToErasedFile))
           .forEach(copies -> copies.forEach(source -> follow(source, copies)));
     } while (renamed.size() > before);
     confirmEarlier();
@@ -89,17 +90,18 @@ final class RenameTrace {
     String reason = "under the former name of " + move.to();
     Optional<Derivation> derivation = results.derivation(copy);
     if (derivation.isPresent()) {
-      results.expect(source, derivation.get().because("a version " + reason));
+      results.recordDerivation(source, derivation.get().withReason("a version " + reason));
     } else if (!results.isSpared(copy) && results.derivation(source).isEmpty()) {
-      results.expect(source, new Derivation(DerivationDistance.POSSIBLE, "a version " + reason));
+      results.recordDerivation(
+          source, new Derivation(DerivationDistance.POSSIBLE, "a version " + reason));
       if (scope
-          .ofEarlier(copy, move.to(), move.timeMillis())
+          .distanceOfEarlierVersion(copy, move.to(), move.timeMillis())
           .equals(Optional.of(DerivationDistance.OWN))) {
         earlier.add(source);
       }
     }
     TracedVersion version = existing.get(source);
-    if (version != null && !scope.names(version.name(), version.createdMillis())) {
+    if (version != null && !scope.coversAt(version.name(), version.createdMillis())) {
       followBack(version, version.lead(), move.to());
     }
   }
@@ -109,8 +111,8 @@ final class RenameTrace {
   /// files (`OWN`).
   private void followBack(TracedVersion source, Derivation derivation, KeyScope nextName) {
     List<VersionId> ids =
-        expect(
-            after(versions.history(source.bucket(), source.key()), source),
+        addPossibleMatches(
+            entriesAfter(versions.history(source.bucket(), source.key()), source),
             "an earlier version, under the former name of " + nextName);
     if (derivation.group() == DerivationDistance.OWN) {
       renamed.add(source.id());
@@ -138,7 +140,7 @@ final class RenameTrace {
       decided.add(version.id());
       if (groups.of(version.id()).stream()
           .noneMatch(copy -> !results.isSpared(copy.id()) && isCurrent(copy))) {
-        results.expect(
+        results.recordDerivation(
             version.id(), new Derivation(DerivationDistance.OWN, version.lead().reason()));
         renamed.add(version.id());
       }
@@ -146,17 +148,21 @@ final class RenameTrace {
   }
 
   private boolean isCurrent(Copy copy) {
-    return versions.current(copy.name()).limit(1).anyMatch(it -> it.version().equals(copy.id()));
+    return versions
+        .currentVersions(copy.name())
+        .limit(1)
+        .anyMatch(it -> it.version().equals(copy.id()));
   }
 
-  private boolean isOfFile(TracedVersion version) {
-    return renamed.contains(version.id()) || scope.names(version.name(), version.createdMillis());
+  private boolean belongsToErasedFile(TracedVersion version) {
+    return renamed.contains(version.id())
+        || scope.coversAt(version.name(), version.createdMillis());
   }
 
   private void follow(TracedVersion source, List<TracedVersion> copies) {
     List<Listed> history = versions.history(source.bucket(), source.key());
     Optional<Listed> marker =
-        after(history.reversed(), source).findFirst().filter(Listed::deleteMarker);
+        entriesAfter(history.reversed(), source).findFirst().filter(Listed::deleteMarker);
     if (marker.isEmpty()) {
       return;
     }
@@ -165,27 +171,28 @@ final class RenameTrace {
           || !isRename(source.createdMillis(), copy.createdMillis(), marker.get().storedMillis())) {
         continue;
       }
-      if (isOfFile(copy) && !isOfFile(source)) {
+      if (belongsToErasedFile(copy) && !belongsToErasedFile(source)) {
         followBack(source, copy.lead(), copy.name());
-      } else if (isOfFile(source) && !isOfFile(copy)) {
+      } else if (belongsToErasedFile(source) && !belongsToErasedFile(copy)) {
         renamed.add(copy.id());
         var _ =
-            expect(
-                after(versions.history(copy.bucket(), copy.key()).reversed(), copy),
+            addPossibleMatches(
+                entriesAfter(versions.history(copy.bucket(), copy.key()).reversed(), copy),
                 "a later version, under the next name of " + source.name());
       }
     }
   }
 
-  private static Stream<Listed> after(List<Listed> history, TracedVersion version) {
+  private static Stream<Listed> entriesAfter(List<Listed> history, TracedVersion version) {
     return history.stream().dropWhile(it -> !it.version().equals(version.id())).skip(1);
   }
 
   /// Adds versions as possible matches up to the next delete marker, beyond which the name belonged
   /// to another file.
-  private List<VersionId> expect(Stream<Listed> history, String reason) {
+  private List<VersionId> addPossibleMatches(Stream<Listed> history, String reason) {
     List<VersionId> ids = history.takeWhile(it -> !it.deleteMarker()).map(Listed::version).toList();
-    ids.forEach(id -> results.expect(id, new Derivation(DerivationDistance.POSSIBLE, reason)));
+    ids.forEach(
+        id -> results.recordDerivation(id, new Derivation(DerivationDistance.POSSIBLE, reason)));
     return ids;
   }
 }

@@ -41,7 +41,7 @@ public final class RestoredErasures {
       Predicate<VersionId> renamedAway)
       implements ErasureScope {
     @Override
-    public boolean names(KeyScope name, long millis) {
+    public boolean coversAt(KeyScope name, long millis) {
       return chosen.coversName(name, millis) && list.coversName(name, millis);
     }
 
@@ -51,12 +51,13 @@ public final class RestoredErasures {
           chosen.covers(version, keys)
               && list.covers(version, keys)
               && (!renamedAway.test(version.id()) || list.coversData(version, keys));
-      return covered ? Optional.of(NAMED) : Optional.empty();
+      return covered ? Optional.of(REQUESTED) : Optional.empty();
     }
 
     @Override
-    public Optional<DerivationDistance> ofEarlier(VersionId id, KeyScope name, long millis) {
-      return names(name, millis) && !list.isAnotherFile(id) && !renamedAway.test(id)
+    public Optional<DerivationDistance> distanceOfEarlierVersion(
+        VersionId id, KeyScope name, long millis) {
+      return coversAt(name, millis) && !list.isExemptFromNameMark(id) && !renamedAway.test(id)
           ? Optional.of(DerivationDistance.OWN)
           : Optional.empty();
     }
@@ -85,7 +86,7 @@ public final class RestoredErasures {
   /// @return the number of destroyed versions
   public static long apply(
       Catalog restored, ErasedList list, MasterKeys keys, IdSource ids, Clock clock) {
-    ErasedList known = ErasedList.read(restored);
+    ErasedList alreadyApplied = ErasedList.read(restored);
     // A catalog that was saved in the middle of an erasure already lists that erasure's files as
     // erased, but still holds some of them. So those entries are applied again.
     long begunMillis =
@@ -94,18 +95,18 @@ public final class RestoredErasures {
                 .mapToLong(order -> order.value().storedUntilMillis())
                 .min()
                 .orElse(Long.MAX_VALUE);
-    ErasedList missed = list.since(known).plus(known.notBefore(begunMillis));
+    ErasedList missed = list.notIn(alreadyApplied).plus(alreadyApplied.notBefore(begunMillis));
     var executor = new ErasePlanExecutor(restored, ids);
     long destroyed = 0;
     for (Supplier<ErasePlan> plan : plans(restored, missed, keys, clock).toList()) {
       destroyed += destroy(restored, plan.get(), executor);
     }
-    list.plus(known).addTo(restored);
+    list.plus(alreadyApplied).addTo(restored);
     return destroyed;
   }
 
   /// Returns the names of the files that [#apply] would destroy, without changing anything.
-  public static List<String> covered(
+  public static List<String> namesToDestroy(
       Catalog catalog, ErasedList list, MasterKeys keys, Clock clock) {
     return plans(catalog, list, keys, clock)
         .map(Supplier::get)
@@ -126,7 +127,7 @@ public final class RestoredErasures {
   }
 
   private static ErasedList chosen(ErasedList list, Group upTo) {
-    return upTo == Group.OWN ? list : list.withMixed();
+    return upTo == Group.OWN ? list : list.onlyThoseRemovingMixedResults();
   }
 
   private static Erased subject(Catalog catalog, ErasedList list, Group upTo, MasterKeys keys) {
@@ -159,7 +160,7 @@ public final class RestoredErasures {
     List<TracedVersion> unlocked =
         plan.locked().stream().filter(version -> unlock(restored, version.ref())).toList();
     executor.run(plan.including(unlocked));
-    executor.forget(plan.jobs());
+    executor.deleteUnusedJobRecords(plan.jobs());
     return (long) plan.versions().size() + unlocked.size();
   }
 

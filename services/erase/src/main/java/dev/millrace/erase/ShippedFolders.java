@@ -44,7 +44,7 @@ public record ShippedFolders(Catalog catalog, ContentStore content) {
     var records = new Records(catalog);
     missingSourceRecords(_ -> {})
         .filter(changes -> !changes.isEmpty())
-        .takeWhile(_ -> records.inForce(FeatureFormat.RELEASE_05))
+        .takeWhile(_ -> records.isFormatEnabled(FeatureFormat.RELEASE_05))
         .forEach(
             changes -> Failures.tolerating(ErrorCode.DISK_FULL, () -> records.change(changes)));
   }

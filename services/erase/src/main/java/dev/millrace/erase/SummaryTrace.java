@@ -75,12 +75,12 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
   /// @param tracedReports every name that a report related to the erased files has had
   private void examine(StoredVersion summary, Map<String, KeyScope> tracedReports) {
     Catalog catalog = versions.catalog();
-    KeyScope first =
+    KeyScope originalName =
         FormerNames.originalName(
             catalog, KeyScope.of(summary.bucket(), summary.key()), summary.id());
-    KeyScope folder = first.withAncestors().get(1);
+    KeyScope folder = originalName.withAncestors().get(1);
     List<Optional<Derivation>> derivations = new ArrayList<>();
-    for (String recording : recordings(summary, first.path().endsWith(COHORT_FILE))) {
+    for (String recording : recordings(summary, originalName.path().endsWith(COHORT_FILE))) {
       derivations.add(
           Optional.ofNullable(tracedReports.get(folder + recording + "/" + Report.FILE))
               .map(report -> FormerNames.currentName(catalog, report, summary.storedMillis()))
@@ -88,8 +88,8 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
     }
     Derivation.ofAll(derivations)
         .ifPresent(derivation ->
-            results.expect(
-                summary.id(), derivation.because("a summary of " + derivation.reason())));
+            results.recordDerivation(
+                summary.id(), derivation.withReason("a summary of " + derivation.reason())));
   }
 
   /// Returns the derivation of the report version that was current when the summary was created. If
@@ -99,7 +99,7 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
         .list(report, true, Optional.empty())
         .filter(it -> !it.deleteMarker())
         .reduce((newer, older) -> newer.createdMillis() <= summary.createdMillis() ? newer : older)
-        .flatMap(it -> results.named(it.version()));
+        .flatMap(it -> results.derivationWithName(it.version()));
   }
 
   /// Returns the recordings that a summary lists, or none if the file merely has a summary's name.

@@ -54,7 +54,7 @@ final class TraceResults {
 
   private final Map<ContentTag, Derivation> goneContents = new HashMap<>();
   private final Map<ProducedContent, Derivation> goneResults = new HashMap<>();
-  private final Map<StoredDataId, Derivation> byBytes = new HashMap<>();
+  private final Map<StoredDataId, Derivation> byStoredData = new HashMap<>();
   private final Map<ProducedContent, TracedVersion> outputs = new HashMap<>();
   private final Map<VersionId, KeyScope> spared = new HashMap<>();
 
@@ -64,7 +64,7 @@ final class TraceResults {
 
   /// The producers and contents of the found versions, including spared ones, that exist outside
   /// the system buckets.
-  private final Set<ProducedContent> present = new HashSet<>();
+  private final Set<ProducedContent> existingContents = new HashSet<>();
 
   private boolean changed;
 
@@ -113,18 +113,18 @@ final class TraceResults {
       outputs.merge(producedContent, traced, TraceResults::closer);
     }
     locks.put(version.id(), version.stored().details().lock());
-    notePresent(version);
+    recordExistingContent(version);
   }
 
   void spare(StoredVersion version) {
     spared.put(version.id(), KeyScope.of(version.bucket(), version.key()));
-    notePresent(version);
+    recordExistingContent(version);
   }
 
-  private void notePresent(StoredVersion version) {
+  private void recordExistingContent(StoredVersion version) {
     if (!version.bucket().system() && version.sizeBytes() > 0) {
       Source source = Source.of(version);
-      present.addAll(
+      existingContents.addAll(
           List.of(ProducedContent.of(source), ProducedContent.of(source.beforeFormat11())));
     }
   }
@@ -132,7 +132,7 @@ final class TraceResults {
   /// Returns whether a version with the same content and producer as `source` was found, which
   /// could therefore be a copy of it.
   boolean hasPossibleCopy(Source source) {
-    return present.contains(ProducedContent.of(source));
+    return existingContents.contains(ProducedContent.of(source));
   }
 
   /// Returns a traced output with the same content that the same job produced for the same input.
@@ -141,11 +141,11 @@ final class TraceResults {
   }
 
   /// Whether a version exists and was found, spared or not.
-  boolean has(VersionId id) {
+  boolean foundExisting(VersionId id) {
     return locks.containsKey(id) || spared.containsKey(id);
   }
 
-  void expect(VersionId id, Derivation derivation) {
+  void recordDerivation(VersionId id, Derivation derivation) {
     if (!spared.containsKey(id)
         && derivation(id).filter(known -> known.group().within(derivation.group())).isEmpty()) {
       knownById.put(id, derivation);
@@ -155,15 +155,15 @@ final class TraceResults {
 
   /// Records the derivation of a version that may not have been found yet, and of the copies that
   /// share its chunks.
-  void expect(Source version, Derivation derivation) {
-    expect(version.version(), derivation);
+  void recordDerivation(Source version, Derivation derivation) {
+    recordDerivation(version.version(), derivation);
     if (!isSpared(version.version())) {
       recordSharedBytes(version, derivation);
     }
   }
 
   private void recordSharedBytes(Source version, Derivation derivation) {
-    StoredDataId.of(version).ifPresent(dataId -> putIfCloser(byBytes, dataId, derivation));
+    StoredDataId.of(version).ifPresent(dataId -> putIfCloser(byStoredData, dataId, derivation));
   }
 
   private <K> boolean putIfCloser(Map<K, Derivation> known, K key, Derivation derivation) {
@@ -175,21 +175,24 @@ final class TraceResults {
 
   /// Returns the derivation of another version with the same [StoredDataId]. The reason describes
   /// that other version.
-  Optional<Derivation> sharing(Source version) {
-    return StoredDataId.of(version).map(byBytes::get);
+  Optional<Derivation> derivationOfSharedData(Source version) {
+    return StoredDataId.of(version).map(byStoredData::get);
   }
 
   /// Records the content of a version that may no longer exist, in which case only the content can
   /// identify its copies.
   ///
   /// @return true if no scan has looked for this content yet
-  boolean expectContent(Source source, Derivation own) {
+  boolean recordContent(Source source, Derivation versionDerivation) {
     ContentTag content = source.content();
-    if (content.sizeBytes() == 0 || withContent(content).filter(it -> !it.untraced()).isPresent()) {
+    if (content.sizeBytes() == 0
+        || withContent(content).filter(it -> !it.hasAmbiguousOrigin()).isPresent()) {
       return false;
     }
     Derivation derivation =
-        own.noCloserThan(DerivationDistance.POSSIBLE).because("has the bytes of " + own.reason());
+        versionDerivation
+            .noCloserThan(DerivationDistance.POSSIBLE)
+            .withReason("has the bytes of " + versionDerivation.reason());
     goneContents.merge(content, derivation, Derivation::closer);
     return putIfCloser(goneResults, ProducedContent.of(source), derivation);
   }
@@ -204,10 +207,10 @@ final class TraceResults {
   }
 
   /// Returns the derivation of a version, with the version's name as the reason.
-  Optional<Derivation> named(VersionId id) {
+  Optional<Derivation> derivationWithName(VersionId id) {
     return derivation(id)
         .map(derivation ->
-            derivation.because(
+            derivation.withReason(
                 Optional.ofNullable(versions.get(id))
                     .map(it -> it.name().toString())
                     .orElse("version " + id)));
@@ -235,9 +238,9 @@ final class TraceResults {
 
   /// Returns the versions that are now only mentioned in records, but may still exist in a backup.
   /// Only those related at least as closely as `upTo` are included.
-  Stream<VersionId> gone(Group upTo) {
+  Stream<VersionId> goneVersions(Group upTo) {
     return knownById.entrySet().stream()
-        .filter(it -> it.getValue().group().within(upTo) && !has(it.getKey()))
+        .filter(it -> it.getValue().group().within(upTo) && !foundExisting(it.getKey()))
         .map(Map.Entry::getKey);
   }
 

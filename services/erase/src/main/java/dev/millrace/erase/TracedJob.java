@@ -15,21 +15,22 @@ import java.util.function.Supplier;
 ///
 /// @param closest the closest derivation among the inputs. The job's logs and record may contain
 ///   data from any input
-/// @param whole the derivation of all inputs together
+/// @param combined the derivation of all inputs together
 /// @param outputs the derivations of the outputs by path, if the job writes one output per input
 ///   and also has unrelated inputs. Otherwise empty
-/// @param byMark the same outputs, keyed by the index of the input that each was made from
+/// @param byInputIndex the same outputs, keyed by the index of the input that each was made from
 ///   ([Source#mark])
 record TracedJob(
     JobId id,
     ObjectKey outputKey,
     Derivation closest,
-    Derivation whole,
+    Derivation combined,
     Map<String, Derivation> outputs,
-    Map<Integer, Derivation> byMark) {
+    Map<Integer, Derivation> byInputIndex) {
   /// Returns the trace of a job that reused this job's result.
   TracedJob reusedBy(Job job) {
-    return new TracedJob(job.id(), job.spec().outputKey(), closest, whole, outputs, byMark);
+    return new TracedJob(
+        job.id(), job.spec().outputKey(), closest, combined, outputs, byInputIndex);
   }
 
   /// Returns whether the job committed this version itself, as opposed to the version being a copy.
@@ -42,12 +43,13 @@ record TracedJob(
   ///
   /// @param mark the index of the input that the version was made from, if it was recorded
   /// @param key supplies the key under which the version was originally stored
-  Optional<Derivation> ofResult(VersionId version, Optional<Integer> mark, Supplier<String> key) {
+  Optional<Derivation> derivationOfResult(
+      VersionId version, Optional<Integer> mark, Supplier<String> key) {
     if (outputs.isEmpty()) {
-      return Optional.of(whole);
+      return Optional.of(combined);
     }
     if (mark.isPresent()) {
-      return mark.map(byMark::get);
+      return mark.map(byInputIndex::get);
     }
     String folder = outputKey + "/";
     return Optional.ofNullable(wrote(version) ? key.get() : null)

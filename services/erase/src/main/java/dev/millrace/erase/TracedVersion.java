@@ -42,7 +42,7 @@ record TracedVersion(
 
   /// Returns whether the version could equally come from another file, so that it is reported but
   /// never destroyed.
-  boolean untraced() {
+  boolean hasAmbiguousOrigin() {
     return lead.group() == DerivationDistance.UNTRACED;
   }
 
@@ -53,6 +53,6 @@ record TracedVersion(
   /// Returns a derivation that is as close as this version's, and whose reason is `relation`
   /// followed by this version's name.
   Derivation derivationTo(String relation) {
-    return lead.because(relation + name());
+    return lead.withReason(relation + name());
   }
 }

@@ -27,22 +27,22 @@ final class UntracedResults {
 
   static List<Remain> find(Catalog catalog, ErasureTrace trace) {
     TraceResults results = trace.results();
-    record Output(JobId job, ContentTag content, boolean namesJob) {}
+    record Output(JobId job, ContentTag content, boolean hasProducer) {}
     var versions = new UncheckedVersionLookup(catalog);
     Map<JobId, Boolean> jobRecordExists = new HashMap<>();
     Set<Output> originals = new HashSet<>();
     Map<KeyScope, Output> copies = new LinkedHashMap<>();
     VersionScan.all(catalog)
-        .filter(it -> !results.has(it.id()))
+        .filter(it -> !results.foundExisting(it.id()))
         .forEach(it -> {
-          Optional<Source> result = trace.origins().result(Source.of(it));
+          Optional<Source> result = trace.origins().originalResult(Source.of(it));
           if (result.isEmpty()) {
             return;
           }
           JobId job = result.get().producer().orElseThrow();
           var output = new Output(job, ContentTag.of(it), it.stored().producer().isPresent());
           boolean inputIsUnknown =
-              output.namesJob
+              output.hasProducer
                   && result.get().mark().isEmpty()
                   && results.job(job).filter(traced -> !traced.outputs().isEmpty()).isPresent();
           if (JobVersions.writer(it).isPresent()) {
@@ -63,7 +63,7 @@ final class UntracedResults {
                 "%s, a result whose inputs are unknown; %serase it by its own name if it belongs to these files"
                     .formatted(
                         copy.getKey(),
-                        !copy.getValue().namesJob || results.job(copy.getValue().job).isPresent()
+                        !copy.getValue().hasProducer || results.job(copy.getValue().job).isPresent()
                             ? ""
                             : "repeat the 'backup get' that brought it, or "));
     return Stream.concat(

@@ -43,12 +43,12 @@ record VersionScan(
   }
 
   private void examine(StoredVersion version) {
-    Optional<Derivation> named = scope.derivation(version);
+    Optional<Derivation> requested = scope.derivation(version);
     Optional<Derivation> derivation =
-        named.equals(Optional.of(ErasureScope.NAMED))
-            ? named
+        requested.equals(Optional.of(ErasureScope.REQUESTED))
+            ? requested
             : Derivation.closest(
-                named,
+                requested,
                 results.derivation(version.id()),
                 asCopy(version),
                 asResult(version),
@@ -85,13 +85,13 @@ record VersionScan(
                 .withContent(ContentTag.of(version))
                 .flatMap(_ -> results.withStorage(storage(version)))
                 .map(source -> source.derivationTo("")),
-            results.sharing(Source.of(version)))
-        .map(it -> it.because("a copy or another name of " + it.reason()));
+            results.derivationOfSharedData(Source.of(version)))
+        .map(it -> it.withReason("a copy or another name of " + it.reason()));
   }
 
   private Optional<Derivation> asResult(StoredVersion version) {
     KeyScope name = KeyScope.of(version.bucket(), version.key());
-    return classifier.asResult(
+    return classifier.classifyJobResult(
         Source.of(version), () -> FormerNames.originalName(catalog, name, version.id()).path());
   }
 
@@ -112,7 +112,7 @@ record VersionScan(
             .job(JobId.parse(id.group()))
             .map(TracedJob::closest)
             .map(derivation ->
-                derivation.because(
+                derivation.withReason(
                     (log ? "a log" : "kept pieces") + " of a job that read " + derivation.reason()))
         : Optional.empty();
   }
@@ -126,8 +126,9 @@ record VersionScan(
     }
     boolean local = DerivationClassifier.isLocalCopy(version.bucket(), Source.of(version));
     return classifier
-        .asLocal(local ? classifier.identicalContent().findMatch(version) : Optional.empty())
-        .map(it -> it.because("the copy of a local input with the bytes of " + it.reason()))
-        .or(() -> classifier.suspected(version));
+        .classifyLocalFile(
+            local ? classifier.identicalContent().findMatch(version) : Optional.empty())
+        .map(it -> it.withReason("the copy of a local input with the bytes of " + it.reason()))
+        .or(() -> classifier.suspectedDerivation(version));
   }
 }

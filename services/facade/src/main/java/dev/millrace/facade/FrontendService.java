@@ -142,7 +142,7 @@ public final class FrontendService implements Access, AutoCloseable {
 
   /// @param shared reads the files that share links point to
   public FrontendService(Parts parts, SharedReads shared, Duties duties) {
-    this.duties = duties.over(parts.catalog());
+    this.duties = duties.withCatalog(parts.catalog());
     Millrace engine = parts.engine();
     var random = new SecureRandom();
     var records = new Records(parts.catalog());
@@ -192,7 +192,7 @@ public final class FrontendService implements Access, AutoCloseable {
                 engine.files(),
                 engine::jobs,
                 guard,
-                accounts::withoutShares,
+                accounts::callerWithoutShares,
                 audit,
                 passwords,
                 parts.keys(),
@@ -203,7 +203,8 @@ public final class FrontendService implements Access, AutoCloseable {
     addShares(links, parts.clock());
     new KeyBackupConfirmations(records, parts.keys(), audit, parts.publicUrl()).addTo(handlers);
     this.publicLinks =
-        new LinkGuard(links, throttle, parts.downloads()::count, shared, this::mayDeny, handlers);
+        new LinkGuard(
+            links, throttle, parts.downloads()::countDownload, shared, this::mayDeny, handlers);
     this.reviewer = new Reviewer(parts.catalog(), engine, parts.publicUrl(), parts.clock());
     AnalysisRecords analyses = addAnalyses(parts, records, links);
     addFileOperations(parts, analyses, links);
@@ -304,10 +305,10 @@ public final class FrontendService implements Access, AutoCloseable {
   }
 
   private RuleRunner addRules(Parts parts, Records records, AnalysisRecords analyses) {
-    RuleParts own = ruleParts(parts, records, analyses);
+    RuleParts dependencies = ruleParts(parts, records, analyses);
 
-    var runner = new RuleRunner(own, duties);
-    new RuleAdmin(own, runner, audit, accounts::idOf).addTo(handlers);
+    var runner = new RuleRunner(dependencies, duties);
+    new RuleAdmin(dependencies, runner, audit, accounts::idOf).addTo(handlers);
     return runner;
   }
 
@@ -326,7 +327,7 @@ public final class FrontendService implements Access, AutoCloseable {
     var shares = new AccountShares(links, accounts::bySignInName, accounts::colleagues);
     shares.addTo(handlers);
     FileSearch.addTo(
-        handlers, guard::files, caller -> shares.singleFiles(caller, this::mayDeny), clock);
+        handlers, guard::files, caller -> shares.sharedSingleFiles(caller, this::mayDeny), clock);
     accounts.includeShares(shares::grants);
   }
 
@@ -388,7 +389,7 @@ public final class FrontendService implements Access, AutoCloseable {
   public Registration runRules() {
     return Registration.of(
         rules.start(),
-        duties.startEach(Duty.MOVES, moves::stalled),
+        duties.startEach(Duty.MOVES, moves::stalledMoveActions),
         duties.start(Duty.FINDINGS, reviewer::step));
   }
 

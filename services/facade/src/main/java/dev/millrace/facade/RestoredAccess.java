@@ -40,7 +40,7 @@ public final class RestoredAccess {
   /// @param newest a catalog that contains every acknowledged change
   /// @return a notice for the operator
   public Optional<String> copyAccessFrom(Catalog newest) {
-    if (!has(newest, RestoredAccounts.KIND) && has(restored, RestoredAccounts.KIND)) {
+    if (!hasRecords(newest, RestoredAccounts.KIND) && hasRecords(restored, RestoredAccounts.KIND)) {
       return suspend();
     }
     for (Kind<?> kind : kinds) {
@@ -51,7 +51,7 @@ public final class RestoredAccess {
     }
     copyAuditLog(newest);
 
-    return has(restored, RestoredAccounts.KIND)
+    return hasRecords(restored, RestoredAccounts.KIND)
         ? Optional.of(
             "accounts, permissions, tokens, links and the audit log were kept in their latest state")
         : Optional.empty();
@@ -62,7 +62,8 @@ public final class RestoredAccess {
   ///
   /// @return a notice for the operator
   public Optional<String> suspend() {
-    boolean hasAccountsOrLinks = has(restored, RestoredAccounts.KIND) || has(restored, "link");
+    boolean hasAccountsOrLinks =
+        hasRecords(restored, RestoredAccounts.KIND) || hasRecords(restored, "link");
     RevokedKeys.recordAll(restored);
     kinds.stream()
         .filter(kind ->
@@ -114,7 +115,7 @@ public final class RestoredAccess {
     }
   }
 
-  private static boolean has(Catalog catalog, String kind) {
+  private static boolean hasRecords(Catalog catalog, String kind) {
     return !page(catalog, kind, Optional.empty()).entries().isEmpty();
   }
 

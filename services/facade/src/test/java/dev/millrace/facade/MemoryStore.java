@@ -51,7 +51,8 @@ public final class MemoryStore implements Millrace {
           catalog, nodes, leases, keys, ids, Clock.system(), new BufferPool(32 << 20));
   private final DownloadCounter downloadCounter =
       new DownloadCounter(catalog, clock, Duration.ofDays(7));
-  private final Files files = new LocalFiles(catalog, content, leases, ids, downloadCounter::count);
+  private final Files files =
+      new LocalFiles(catalog, content, leases, ids, downloadCounter::countDownload);
   private final List<FrontendService> gateways = new ArrayList<>();
   public final FrontendService service;
 

@@ -44,13 +44,13 @@ public final class ChangePreviews {
 
   private final Catalog catalog;
   private final Records records;
-  private final PermissionCheck rights;
+  private final PermissionCheck permissions;
   private final Clock clock;
 
-  public ChangePreviews(Catalog catalog, PermissionCheck rights, Clock clock) {
+  public ChangePreviews(Catalog catalog, PermissionCheck permissions, Clock clock) {
     this.catalog = catalog;
     this.records = new Records(catalog);
-    this.rights = rights;
+    this.permissions = permissions;
     this.clock = clock;
   }
 
@@ -63,7 +63,7 @@ public final class ChangePreviews {
 
   private Cutoff cutoff() {
     return new Cutoff(
-        records.inForce(FeatureFormat.RELEASE_06)
+        records.isFormatEnabled(FeatureFormat.RELEASE_06)
             ? Optional.of(catalog.query(new CatalogQuery.LastSequence()))
             : Optional.empty());
   }
@@ -76,7 +76,7 @@ public final class ChangePreviews {
                 .changedSince(KeyScope.of(request.bucket(), key), Optional.of(request.cutoff()));
     return new ChangedKeys(
         requireWithinLimit(request.keys())
-            .filter(key -> rights.may(caller, Right.READ, request.bucket(), key.value()))
+            .filter(key -> permissions.may(caller, Right.READ, request.bucket(), key.value()))
             .gather(
                 Gatherers.mapConcurrent(
                     CONCURRENT_LOOKUPS, key -> Optional.of(key).filter(changed)))
@@ -87,7 +87,7 @@ public final class ChangePreviews {
   private Forecast forecast(Caller caller, Arrivals request) {
     List<Arrival> files =
         requireWithinLimit(request.files())
-            .filter(it -> permitted(caller, request.bucket(), it))
+            .filter(it -> mayCopyOrUndelete(caller, request.bucket(), it))
             .toList();
     if (files.isEmpty()) {
       return new Forecast(List.of());
@@ -107,19 +107,19 @@ public final class ChangePreviews {
 
   private Forecast results(Caller caller, PreviewOperations.Results request) {
     KeyScope target = request.target();
-    if (!rights.may(caller, Right.WRITE, target.bucket(), target.path())) {
+    if (!permissions.may(caller, Right.WRITE, target.bucket(), target.path())) {
       return new Forecast(List.of());
     }
     // Use the sources only if the caller can read them all. Otherwise the response would reveal who
     // can read a source that the caller can't.
     boolean readable =
         requireWithinLimit(request.sources())
-            .allMatch(it -> rights.may(caller, Right.READ, it.bucket(), it.path()));
+            .allMatch(it -> permissions.may(caller, Right.READ, it.bucket(), it.path()));
     return collect(
         caller,
         target.bucket(),
         Optional.empty(),
-        forecast -> forecast.results(target, readable ? request.sources() : List.of()));
+        forecast -> forecast.storeResults(target, readable ? request.sources() : List.of()));
   }
 
   private Forecast collect(
@@ -145,10 +145,10 @@ public final class ChangePreviews {
 
   /// Returns whether the caller may copy or undelete this file. Only a caller who may make the
   /// change learns who would gain access.
-  private boolean permitted(Caller caller, BucketName bucket, Arrival file) {
+  private boolean mayCopyOrUndelete(Caller caller, BucketName bucket, Arrival file) {
     ObjectRef source = file.source().orElse(ObjectRef.current(bucket, file.key()));
-    return rights.may(caller, Right.READ, source.bucket(), source.key().value())
-        && rights.may(
+    return permissions.may(caller, Right.READ, source.bucket(), source.key().value())
+        && permissions.may(
             caller,
             file.source().isPresent() ? Right.WRITE : Right.DELETE,
             bucket,

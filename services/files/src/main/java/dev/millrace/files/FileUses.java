@@ -33,22 +33,23 @@ public final class FileUses {
   private final UncheckedVersionLookup versions;
   private final FileLinks fileLinks;
   private final FileAnalyses fileAnalyses;
-  private final PermissionCheck rights;
+  private final PermissionCheck permissions;
   private final Links links;
   private final AnalysisRecords analyses;
 
-  public FileUses(Catalog catalog, PermissionCheck rights, Links links, AnalysisRecords analyses) {
+  public FileUses(
+      Catalog catalog, PermissionCheck permissions, Links links, AnalysisRecords analyses) {
     this.versions = new UncheckedVersionLookup(catalog);
     this.fileLinks = new FileLinks(catalog);
     this.fileAnalyses = new FileAnalyses(catalog);
-    this.rights = rights;
+    this.permissions = permissions;
     this.links = links;
     this.analyses = analyses;
   }
 
   /// Returns whether a link or an analysis might depend on a scope. This is a cheap check that
   /// parses no JSON.
-  public static boolean mayExist(Catalog catalog, KeyScope scope) {
+  public static boolean mayHaveDependents(Catalog catalog, KeyScope scope) {
     var records = new Records(catalog);
     return FileLinks.mayExist(records, scope) || FileAnalyses.mayExist(records, scope);
   }
@@ -60,20 +61,20 @@ public final class FileUses {
   }
 
   private UseOperations.Uses uses(Caller caller, KeyScope scope) {
-    if (!rights.may(caller, Right.DELETE, scope.bucket(), scope.path())) {
-      rights.require(caller, Right.READ, scope.bucket(), scope.path());
+    if (!permissions.may(caller, Right.DELETE, scope.bucket(), scope.path())) {
+      permissions.require(caller, Right.READ, scope.bucket(), scope.path());
     }
     List<FileLink> all = fileLinks.within(List.of(scope));
-    List<Link> working =
+    List<Link> activeLinks =
         links.activeLinks(caller, all.stream().filter(link -> !fileLinks.isDeleted(link)).toList());
     List<Link> visibleToCaller =
-        working.stream()
+        activeLinks.stream()
             .filter(link ->
                 caller.administrator() || link.url().isPresent() || isOwnShare(caller, link))
             .toList();
     return new UseOperations.Uses(
         visibleToCaller,
-        working.size() - visibleToCaller.size(),
+        activeLinks.size() - visibleToCaller.size(),
         !all.isEmpty() || !fileAnalyses.within(scope).isEmpty());
   }
 
@@ -84,8 +85,9 @@ public final class FileUses {
   }
 
   private Paths findSharedPaths(Caller caller, Paths request) {
-    List<Link> working = links.activeLinks(caller, fileLinks.to(readable(caller, request)));
-    return new Paths(request.bucket(), working.stream().map(Link::path).distinct().toList());
+    List<Link> activeLinks =
+        links.activeLinks(caller, fileLinks.pointingTo(readable(caller, request)));
+    return new Paths(request.bucket(), activeLinks.stream().map(Link::path).distinct().toList());
   }
 
   private UseOperations.Analysed findAnalyses(Caller caller, UseOperations.OfFiles request) {
@@ -95,7 +97,7 @@ public final class FileUses {
             caller,
             new Paths(request.bucket(), request.keys().stream().map(ObjectKey::value).toList()))) {
       versions
-          .current(name)
+          .currentVersions(name)
           .findFirst()
           .flatMap(file ->
               name.folder() ? Optional.empty() : analyses.ofFile(caller, name.bucket(), file))
@@ -106,7 +108,7 @@ public final class FileUses {
 
   private List<KeyScope> readable(Caller caller, Paths request) {
     return scopes(request).stream()
-        .filter(it -> rights.may(caller, Right.READ, it.bucket(), it.path()))
+        .filter(it -> permissions.may(caller, Right.READ, it.bucket(), it.path()))
         .toList();
   }
 

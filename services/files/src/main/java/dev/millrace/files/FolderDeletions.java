@@ -46,7 +46,7 @@ public final class FolderDeletions implements MoveParticipant {
   }
 
   void recordDeletion(KeyScope folder, Period period) {
-    if (folder.folder() && markers(folder).findAny().isPresent()) {
+    if (folder.folder() && currentDeleteMarkers(folder).findAny().isPresent()) {
       records.change(KIND.put(folder.toString(), period));
     }
   }
@@ -54,7 +54,8 @@ public final class FolderDeletions implements MoveParticipant {
   /// Returns the period of a folder's last deletion. The period is empty if the folder has no
   /// deleted files.
   Period lastDeletion(KeyScope folder) {
-    Optional<Listed> newest = markers(folder).max(Comparator.comparingLong(Listed::createdMillis));
+    Optional<Listed> newest =
+        currentDeleteMarkers(folder).max(Comparator.comparingLong(Listed::createdMillis));
     if (newest.isEmpty()) {
       return new Period(1, 0);
     }
@@ -64,15 +65,15 @@ public final class FolderDeletions implements MoveParticipant {
         .map(Row::value)
         .filter(period -> period.contains(toMillis))
         .findFirst()
-        .orElseGet(() -> new Period(afterLastPause(folder, toMillis), toMillis));
+        .orElseGet(() -> new Period(startOfLastDeleteSeries(folder, toMillis), toMillis));
   }
 
   /// Returns when the last unbroken series of deletes began, that is, the first delete after the
   /// last pause longer than `PAUSE_MILLIS`. Times are grouped into slots of that length, so that
   /// memory use doesn't grow with the number of files.
-  private long afterLastPause(KeyScope folder, long toMillis) {
+  private long startOfLastDeleteSeries(KeyScope folder, long toMillis) {
     Map<Long, LongSummaryStatistics> slots =
-        markers(folder)
+        currentDeleteMarkers(folder)
             .collect(
                 Collectors.groupingBy(
                     marker -> (toMillis - marker.createdMillis()) / PAUSE_MILLIS,
@@ -88,7 +89,7 @@ public final class FolderDeletions implements MoveParticipant {
     return fromMillis;
   }
 
-  private Stream<Listed> markers(KeyScope folder) {
+  private Stream<Listed> currentDeleteMarkers(KeyScope folder) {
     return versions
         .list(folder, true, Optional.empty())
         .filter(it -> it.current() && it.deleteMarker());

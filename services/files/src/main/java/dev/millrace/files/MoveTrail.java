@@ -25,14 +25,14 @@ import java.util.stream.Stream;
 /// Follows files through the catalog's move records. It doesn't check permissions. Thread-safe.
 public record MoveTrail(Catalog catalog) {
   /// Returns whether a file has ever been moved away from a name or out of a folder.
-  public boolean anyLeft(KeyScope scope) {
+  public boolean anyMovedFrom(KeyScope scope) {
     return MoveRecord.movesFrom(catalog::query, scope).findAny().isPresent();
   }
 
   /// Returns the current name of the file that a version belongs to. It follows both kinds of move:
   /// those that transferred all of a key's versions, and those done by copying the current version.
   /// Returns empty if the file hasn't moved or is deleted.
-  public Optional<KeyScope> livesAt(StoredVersion version) {
+  public Optional<KeyScope> currentNameIfMoved(StoredVersion version) {
     KeyScope first = KeyScope.of(version.bucket(), version.key());
     KeyScope name = first;
     VersionId id = version.id();
@@ -82,17 +82,17 @@ public record MoveTrail(Catalog catalog) {
   /// which it was created.
   Map<VersionId, KeyScope> formerNames(KeyScope name, long millis) {
     Map<VersionId, KeyScope> names = new HashMap<>();
-    Set<KeyScope> asked = new HashSet<>();
+    Set<KeyScope> visited = new HashSet<>();
     var moves = new PriorityQueue<>(Comparator.comparingLong(MoveRecord::sequence).reversed());
-    Consumer<KeyScope> ask =
+    Consumer<KeyScope> queueMovesTo =
         it -> {
-          if (asked.add(it)) {
-            arriving(it)
+          if (visited.add(it)) {
+            movesTo(it)
                 .filter(move -> move.whole() && move.timeMillis() > millis)
                 .forEach(moves::add);
           }
         };
-    ask.accept(name);
+    queueMovesTo.accept(name);
     // Moves are undone newest first, so an entry's earliest move determines its name.
     Map<VersionId, Long> earliest = new HashMap<>();
     while (!moves.isEmpty()) {
@@ -101,7 +101,7 @@ public record MoveTrail(Catalog catalog) {
         if (names.getOrDefault(id, name).equals(move.to())
             && earliest.merge(id, move.sequence(), Math::min) == move.sequence()) {
           names.put(id, move.from());
-          ask.accept(move.from());
+          queueMovesTo.accept(move.from());
         }
       }
     }
@@ -115,7 +115,7 @@ public record MoveTrail(Catalog catalog) {
   }
 
   /// The moves to exactly this key, oldest first.
-  Stream<MoveRecord> arriving(KeyScope name) {
+  Stream<MoveRecord> movesTo(KeyScope name) {
     return ofKey(MoveRecord.BY_NEW, name);
   }
 

@@ -59,15 +59,15 @@ public final class NameHistories {
   private final Records records;
   private final UncheckedVersionLookup versions;
   private final MoveTrail trail;
-  private final PermissionCheck rights;
+  private final PermissionCheck permissions;
   private final Clock clock;
 
-  public NameHistories(Catalog catalog, PermissionCheck rights, Clock clock) {
+  public NameHistories(Catalog catalog, PermissionCheck permissions, Clock clock) {
     this.catalog = catalog;
     this.records = new Records(catalog);
     this.versions = new UncheckedVersionLookup(catalog);
     this.trail = new MoveTrail(catalog);
-    this.rights = rights;
+    this.permissions = permissions;
     this.clock = clock;
   }
 
@@ -78,7 +78,7 @@ public final class NameHistories {
   }
 
   private boolean mayRead(Caller caller, KeyScope name) {
-    return rights.may(caller, Right.READ, name.bucket(), name.path());
+    return permissions.may(caller, Right.READ, name.bucket(), name.path());
   }
 
   private String displayName(Caller caller, KeyScope name) {
@@ -109,8 +109,8 @@ public final class NameHistories {
   }
 
   private Pasts pasts(Caller caller, OfPast request) {
-    long recordedMillis =
-        records.inForce(FeatureFormat.RELEASE_05)
+    long gapsRecordedSinceMillis =
+        records.isFormatEnabled(FeatureFormat.RELEASE_05)
             ? gap(HistoryGap.UNRECORDED).map(HistoryGap::toMillis).orElse(0L)
             : Long.MAX_VALUE;
     return new Pasts(
@@ -124,7 +124,7 @@ public final class NameHistories {
                     name ->
                         Map.entry(
                             name.path(),
-                            past(caller, name, request.sinceMillis(), recordedMillis))))
+                            past(caller, name, request.sinceMillis(), gapsRecordedSinceMillis))))
             .filter(it -> !it.getValue().equals(Past.NONE))
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
   }
@@ -132,8 +132,8 @@ public final class NameHistories {
   /// Describes what has happened to the key `name` since the time `millis`: moves to and from it,
   /// and gaps in its history.
   ///
-  /// @param recordedMillis the time since which the catalog has recorded gaps in histories
-  private Past past(Caller caller, KeyScope name, long millis, long recordedMillis) {
+  /// @param gapsRecordedSinceMillis the time since which the catalog has recorded gaps in histories
+  private Past past(Caller caller, KeyScope name, long millis, long gapsRecordedSinceMillis) {
     List<Listed> history = history(name);
     Map<VersionId, KeyScope> moved = trail.formerNames(name, millis);
     Map<String, String> formerNames = new HashMap<>();
@@ -152,21 +152,21 @@ public final class NameHistories {
       Listed next = later.getLast();
       String id = next.version().toString();
       HistoryGap below = gaps.get(id);
-      long knownMillis = below == null ? next.storedMillis() : below.fromMillis();
-      if (millis < knownMillis && knownMillis < recordedMillis) {
+      long knownSinceMillis = below == null ? next.storedMillis() : below.fromMillis();
+      if (millis < knownSinceMillis && knownSinceMillis < gapsRecordedSinceMillis) {
         boolean expires =
             new RetentionForecast(catalog, bucket(name.bucket()), millis)
-                .endsVersionsOf(next.key());
+                .expiresOldVersionsOf(next.key());
         gaps.put(expires ? id : HistoryGap.UNRECORDED, new HistoryGap(0, next.createdMillis()));
       }
     }
     Optional<String> renamedFrom =
         trail
-            .arriving(name)
+            .movesTo(name)
             .filter(it ->
                 !it.whole()
                     && it.timeMillis() > millis
-                    && isFromBefore(it.versions().getFirst(), millis))
+                    && wasCreatedBy(it.versions().getFirst(), millis))
             .filter(it ->
                 history.stream().anyMatch(entry -> it.copy().equals(Optional.of(entry.version()))))
             .filter(it ->
@@ -188,9 +188,9 @@ public final class NameHistories {
   /// takes all versions of a key, so the first such move after that time took everything that
   /// existed then.
   ///
-  /// @param present the versions that are now stored under `name`, newest first
+  /// @param currentHistory the versions that are now stored under `name`, newest first
   private Optional<Departure> departure(
-      Caller caller, KeyScope name, List<Listed> present, long millis) {
+      Caller caller, KeyScope name, List<Listed> currentHistory, long millis) {
     Optional<MoveRecord> move =
         trail.movesFrom(name).filter(it -> it.whole() && it.timeMillis() > millis).findFirst();
     return move.map(trail::destination)
@@ -222,7 +222,7 @@ public final class NameHistories {
                   || (destinationHistory.stream().noneMatch(cameFromName)
                       && moved.entrySet().stream()
                           .anyMatch(it ->
-                              it.getValue().equals(name) && isFromBefore(it.getKey(), millis)));
+                              it.getValue().equals(name) && wasCreatedBy(it.getKey(), millis)));
           Optional<Listed> file = entryAtTime.filter(it -> !it.deleteMarker() && !wasDestroyed);
           boolean readable = mayRead(caller, to);
           return new Departure(
@@ -231,7 +231,7 @@ public final class NameHistories {
               readable ? file.map(it -> it.in(to.bucket())) : Optional.empty(),
               readable
                   && file.isPresent()
-                  && present.stream()
+                  && currentHistory.stream()
                       .limit(1)
                       .map(ContentTag::of)
                       .anyMatch(ContentTag.of(file.get())::equals),
@@ -242,7 +242,7 @@ public final class NameHistories {
         });
   }
 
-  private static boolean isFromBefore(VersionId id, long millis) {
+  private static boolean wasCreatedBy(VersionId id, long millis) {
     return IdSource.millis(id.value()) <= millis;
   }
 
@@ -281,7 +281,7 @@ public final class NameHistories {
         HistoryOperations.requireBatch(request.writes()).stream()
             .filter(it -> mayRead(caller, KeyScope.of(request.bucket(), it.key())))
             .filter(it ->
-                rights.may(
+                permissions.may(
                     caller,
                     it.source().isPresent() ? Right.WRITE : Right.DELETE,
                     request.bucket(),

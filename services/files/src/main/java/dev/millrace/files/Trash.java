@@ -57,18 +57,19 @@ public final class Trash {
   private final UncheckedVersionLookup versions;
   private final FileLinks fileLinks;
   private final FolderDeletions deletions;
-  private final PermissionCheck rights;
+  private final PermissionCheck permissions;
   private final Links links;
   private final Audit audit;
   private final Clock clock;
 
-  public Trash(Catalog catalog, PermissionCheck rights, Links links, Audit audit, Clock clock) {
+  public Trash(
+      Catalog catalog, PermissionCheck permissions, Links links, Audit audit, Clock clock) {
     this.clock = clock;
     this.catalog = catalog;
     this.versions = new UncheckedVersionLookup(catalog);
     this.fileLinks = new FileLinks(catalog);
     this.deletions = new FolderDeletions(catalog);
-    this.rights = rights;
+    this.permissions = permissions;
     this.links = links;
     this.audit = audit;
   }
@@ -93,16 +94,16 @@ public final class Trash {
   }
 
   private KeyScope requireDeletable(Caller caller, KeyScope scope) {
-    rights.require(caller, Right.DELETE, scope.bucket(), scope.path());
+    permissions.require(caller, Right.DELETE, scope.bucket(), scope.path());
     return scope;
   }
 
   private LinkCount suspend(Caller caller, Paths paths) {
     List<FileLink> affected = fileLinks.within(requireDeletable(caller, paths));
-    List<LinkOperations.Link> working = links.activeLinks(caller, affected);
+    List<LinkOperations.Link> activeLinks = links.activeLinks(caller, affected);
     affected.forEach(fileLinks::suspend);
-    working.forEach(link -> auditLinkChange(caller, "suspend-link", link));
-    return new LinkCount(links.count(working));
+    activeLinks.forEach(link -> auditLinkChange(caller, "suspend-link", link));
+    return new LinkCount(links.countDistinctLinks(activeLinks));
   }
 
   /// Resumes the suspended links to restored files. Links to their parent folders are included,
@@ -111,21 +112,21 @@ public final class Trash {
     List<KeyScope> scopes =
         FileUses.scopes(paths).stream()
             .map(it ->
-                rights.may(caller, Right.READ, it.bucket(), it.path())
+                permissions.may(caller, Right.READ, it.bucket(), it.path())
                     ? it
                     : requireDeletable(caller, it))
             .toList();
     List<KeyScope> above =
         scopes.stream().flatMap(it -> it.withAncestors().stream()).distinct().toList();
     List<FileLink> suspended =
-        Stream.concat(fileLinks.within(scopes).stream(), fileLinks.to(above).stream())
+        Stream.concat(fileLinks.within(scopes).stream(), fileLinks.pointingTo(above).stream())
             .filter(FileLink::suspended)
             .distinct()
             .toList();
     suspended.forEach(fileLinks::resume);
-    List<LinkOperations.Link> working = links.activeLinks(caller, suspended);
-    working.forEach(link -> auditLinkChange(caller, "resume-link", link));
-    return new LinkCount(links.count(working));
+    List<LinkOperations.Link> activeLinks = links.activeLinks(caller, suspended);
+    activeLinks.forEach(link -> auditLinkChange(caller, "resume-link", link));
+    return new LinkCount(links.countDistinctLinks(activeLinks));
   }
 
   private void auditLinkChange(Caller caller, String action, LinkOperations.Link link) {
@@ -135,8 +136,8 @@ public final class Trash {
   /// Checks the permissions for a purge. The responses contain keys, so read permission is required
   /// too.
   private void requirePurge(Caller caller, KeyScope scope) {
-    rights.requireDestroy(caller, scope.bucket(), scope.path());
-    rights.require(caller, Right.READ, scope.bucket(), scope.path());
+    permissions.requireDestroy(caller, scope.bucket(), scope.path());
+    permissions.require(caller, Right.READ, scope.bucket(), scope.path());
   }
 
   private PurgePlan plan(Caller caller, Paths paths) {
@@ -160,7 +161,7 @@ public final class Trash {
   }
 
   private List<Consequence> consequences(Caller caller, Bucket bucket, KeyHistory history) {
-    if (!rights.may(caller, Right.DELETE, bucket.name(), history.key().value())) {
+    if (!permissions.may(caller, Right.DELETE, bucket.name(), history.key().value())) {
       return List.of(Consequence.DENIED);
     }
     Consequence destroyed =
@@ -201,7 +202,7 @@ public final class Trash {
                     .plannedMillis()
                     .map(until -> deletedMillis(it) <= until)
                     .orElse(it.newest().deleteMarker()))
-            .filter(it -> rights.may(caller, Right.DELETE, scope.bucket(), it.key().value()))
+            .filter(it -> permissions.may(caller, Right.DELETE, scope.bucket(), it.key().value()))
             .gather(
                 Gatherers.mapConcurrent(
                     CONCURRENT_PURGES,

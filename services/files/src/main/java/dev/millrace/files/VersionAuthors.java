@@ -67,7 +67,7 @@ public record VersionAuthors(Catalog catalog, PermissionCheck rights, Audit audi
     Optional<JobId> job = JobVersions.writer(file);
     if (job.isPresent()) {
       return Optional.of(
-          log.near(
+          log.findNear(
                   IdSource.millis(job.get().value()),
                   it -> it.action().equals("run") && it.job().equals(job))
               .map(it -> "a job of " + it.user())
@@ -75,10 +75,10 @@ public record VersionAuthors(Catalog catalog, PermissionCheck rights, Audit audi
     }
     String id = "@" + file.id();
     String name = " " + file.bucket() + "/" + file.key();
-    return log.near(file.storedMillis(), it -> writtenVersion(it).endsWith(id))
+    return log.findNear(file.storedMillis(), it -> writtenVersion(it).endsWith(id))
         .map(AuditEntry::user)
         .or(() ->
-            log.near(
+            log.findNear(
                     file.storedMillis(),
                     it ->
                         it.action().equals(LINK_UPLOAD_ACTION)
@@ -115,7 +115,7 @@ public record VersionAuthors(Catalog catalog, PermissionCheck rights, Audit audi
                     .map(Listed::version))
             .map(id -> "@" + id)
             .toList();
-    return log.near(
+    return log.findNear(
             marker.storedMillis(),
             it -> it.action().equals("delete") && ids.stream().anyMatch(it.subject()::endsWith))
         .map(AuditEntry::user);

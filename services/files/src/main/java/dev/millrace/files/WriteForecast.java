@@ -76,7 +76,7 @@ public final class WriteForecast {
     if (name.folder()) {
       return;
     }
-    retention.ofWrite(
+    retention.reportWriteConsequences(
         key, added.stream().map(it -> Version.of(it, nowMillis)).toList(), onConsequence);
     linksTo(name).forEach(it -> onConsequence.accept(Consequence.GAINS, it));
     if (!origin.equals(Optional.of(name))) {
@@ -100,7 +100,7 @@ public final class WriteForecast {
       versions
           .find(source)
           .ifPresent(it ->
-              retention.ofWrite(
+              retention.reportWriteConsequences(
                   key,
                   List.of(Version.of(it.stored(), nowMillis)),
                   (what, text) -> {
@@ -126,9 +126,9 @@ public final class WriteForecast {
   /// folder. Their size is unknown, so lifecycle rules that filter by size see an empty file.
   ///
   /// @param sources people who can read all of these gain nothing. If empty, everyone counts
-  void results(KeyScope target, List<KeyScope> sources) {
+  void storeResults(KeyScope target, List<KeyScope> sources) {
     var key = new ObjectKey(target.folder() ? target.path() + "*" : target.path());
-    retention.ofWrite(
+    retention.reportWriteConsequences(
         key,
         List.of(
             new Version(
@@ -158,14 +158,14 @@ public final class WriteForecast {
   /// Adds the consequences of restoring a key from the trash. People with read permission gain
   /// nothing, because they can read the trash too.
   void undelete(ObjectKey key) {
-    retention.ofUndelete(key, onConsequence);
+    retention.reportUndeleteConsequences(key, onConsequence);
     linksTo(KeyScope.of(bucket, key)).forEach(it -> onConsequence.accept(Consequence.GAINS, it));
     addPolicy();
   }
 
   private void addReaders(KeyScope name, Optional<KeyScope> origin) {
-    List<String> before = origin.map(readerLookup()::at).orElse(List.of());
-    readerLookup().at(name).stream()
+    List<String> before = origin.map(readerLookup()::readersOf).orElse(List.of());
+    readerLookup().readersOf(name).stream()
         .filter(it -> !before.contains(it))
         .forEach(it -> onConsequence.accept(Consequence.GAINS, it));
   }
@@ -181,7 +181,7 @@ public final class WriteForecast {
     if (KeyScope.of(bucket, key).folder()) {
       return;
     }
-    retention.ofWrite(key, List.of(Version.markerAt(nowMillis)), onConsequence);
+    retention.reportWriteConsequences(key, List.of(Version.markerAt(nowMillis)), onConsequence);
     linksTo(KeyScope.of(bucket, key)).forEach(it -> onConsequence.accept(Consequence.LOSES, it));
   }
 

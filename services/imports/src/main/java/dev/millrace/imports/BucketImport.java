@@ -77,7 +77,7 @@ public final class BucketImport {
           (name, key) -> key.difference().ifPresent(how -> run.listener().differs(name, how)));
     }
     if (!sourceHasKeys && !source.listing().prefix().isEmpty()) {
-      source.omit(
+      source.reportOmitted(
           "files (the source has none under '%s': check the prefix)"
               .formatted(source.listing().prefix()));
     }
@@ -112,17 +112,20 @@ public final class BucketImport {
       }
       workers.runAll(start -> {
         Iterator<String> atSource = listed.sorted().iterator();
-        Iterator<Listed> copies = run.stored(bucket, source.listing().prefix()).iterator();
-        String passed = "";
-        String last = "";
+        Iterator<Listed> copies =
+            run.listTargetVersions(bucket, source.listing().prefix()).iterator();
+        String sourceKey = "";
+        String lastVisitedKey = "";
         while (copies.hasNext()) {
           Listed copy = copies.next();
           String key = copy.key().value();
-          while (order.compare(passed, key) < 0 && atSource.hasNext()) {
-            passed = atSource.next();
+          while (order.compare(sourceKey, key) < 0 && atSource.hasNext()) {
+            sourceKey = atSource.next();
           }
-          if (!key.equals(passed) && !key.equals(last) && CopyIds.isImported(copy.version())) {
-            last = key;
+          if (!key.equals(sourceKey)
+              && !key.equals(lastVisitedKey)
+              && CopyIds.isImported(copy.version())) {
+            lastVisitedKey = key;
             start.accept(() -> visit(new SourceKey(key), action), 0);
           }
         }
@@ -148,10 +151,11 @@ public final class BucketImport {
       SourceSettings settings, Optional<Dialect> dialect, Set<BucketSetting> skipped) {
     if (!settings.lifecycle().isEmpty() && (incomplete || !source.locksKnown())) {
       skipped.add(BucketSetting.LIFECYCLE_RULES);
-      source.omit("lifecycle rules (they wait until all versions and their locks are imported)");
+      source.reportOmitted(
+          "lifecycle rules (they wait until all versions and their locks are imported)");
     }
-    boolean hasOwnFiles =
-        run.stored(bucket, "")
+    boolean hasNonImportedFiles =
+        run.listTargetVersions(bucket, "")
             .anyMatch(it -> !it.deleteMarker() && !CopyIds.isImported(it.version()));
     var request =
         new SettingsImport(
@@ -159,7 +163,7 @@ public final class BucketImport {
             source.name(),
             new String(RecordJson.bytes(settings), UTF_8),
             skipped,
-            hasOwnFiles,
+            hasNonImportedFiles,
             !run.writes(),
             dialect);
     ImportOperations.SettingDifferences found =
@@ -169,12 +173,13 @@ public final class BucketImport {
       difference
           .refusal()
           .ifPresentOrElse(
-              why -> source.omit(what + " (" + why + ")"), () -> reportOutdatedSetting(what));
+              why -> source.reportOmitted(what + " (" + why + ")"),
+              () -> reportOutdatedSetting(what));
     }
     if (source.hasVersioning() && !found.versions()) {
       reportOutdatedSetting("versioning");
     } else if (source.versioning().isPresent() && !source.hasVersioning() && found.versions()) {
-      source.omit(
+      source.reportOmitted(
           "versioning state (it is off at the source, and can't be turned off in Millrace)");
     }
     if (source.hasLocks() && !found.locks()) {

@@ -24,7 +24,7 @@ final class EncodedWords {
   static String decode(String value) {
     return decoded(value)
         .filter(text -> text.chars().anyMatch(c -> c > '~') && HeaderText.valid("name", text))
-        .orElseGet(() -> UriCoding.textOf(value));
+        .orElseGet(() -> UriCoding.fromHeaderValue(value));
   }
 
   private static Optional<String> decoded(String value) {

@@ -36,7 +36,7 @@ public record ImportRun(
   }
 
   /// The versions that Millrace has under a prefix.
-  Stream<Listed> stored(BucketName bucket, String prefix) {
+  Stream<Listed> listTargetVersions(BucketName bucket, String prefix) {
     return Page.<Listed>stream(last -> {
       listener.received(0);
       var after =

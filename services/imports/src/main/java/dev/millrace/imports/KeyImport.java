@@ -80,7 +80,7 @@ final class KeyImport implements AutoCloseable {
             withVersionInErrors(
                 step.version(),
                 () ->
-                    newDetails(step)
+                    changedTagsAndLock(step)
                         .ifPresent(details -> {
                           call(ImportOperations.SET_DETAILS, details);
                           run.listener().count(Count.REPAIRED);
@@ -89,13 +89,13 @@ final class KeyImport implements AutoCloseable {
   }
 
   private String explainLocalChange() {
-    HistoryEntry own = diff.current().orElseThrow();
+    HistoryEntry localEntry = diff.current().orElseThrow();
     return "%s was not imported from this bucket, so it was kept: remove it with 'millrace rm --version %s', or choose another bucket with --to"
         .formatted(
-            own.deleteMarker()
+            localEntry.deleteMarker()
                 ? "its delete marker in Millrace"
                 : "its current version in Millrace",
-            own.id());
+            localEntry.id());
   }
 
   private void withVersionInErrors(ListedVersion version, Runnable work) {
@@ -117,7 +117,8 @@ final class KeyImport implements AutoCloseable {
     }
     run.listener().count(Count.PRESENT);
     if (step.copy().filter(it -> it.origin().isEmpty()).isPresent()) {
-      source.omit("dates, ids and multipart ETags of the versions that release 0.2 has imported");
+      source.reportOmitted(
+          "dates, ids and multipart ETags of the versions that release 0.2 has imported");
     }
     if (!step.inPlace()) {
       VersionId id = step.copy().orElseThrow().id();
@@ -131,7 +132,7 @@ final class KeyImport implements AutoCloseable {
 
   private void add(ListedVersion version) {
     if (!version.isNullVersion() && ImportOrigin.alias(version.id()).isEmpty()) {
-      source.omit("version ids (they have an unknown form)");
+      source.reportOmitted("version ids (they have an unknown form)");
     }
     VersionId id = CopyIds.idOfCopy(version, run.ids().timeOrdered());
     var order = new ImportOrder(source.url(), version.id(), version.modifiedMillis(), current);
@@ -154,7 +155,7 @@ final class KeyImport implements AutoCloseable {
 
   /// Returns the source's tags and lock if they differ from the copy's. Listings don't include
   /// them, so they are requested separately.
-  private Optional<ImportedDetails> newDetails(VersionHistoryDiff.Step step) {
+  private Optional<ImportedDetails> changedTagsAndLock(VersionHistoryDiff.Step step) {
     return step.copy()
         .filter(copy -> !copy.deleteMarker())
         .flatMap(copy -> {
@@ -182,7 +183,7 @@ final class KeyImport implements AutoCloseable {
           run.target().files().destroy(new ObjectRef(bucket, key, Optional.of(copy.id())));
         }
         run.listener().count(Count.REMOVED);
-      } else if (!diff.atSource()) {
+      } else if (!diff.existsAtSource()) {
         return;
       }
     }
@@ -197,7 +198,7 @@ final class KeyImport implements AutoCloseable {
       return copy.lock().equals(ObjectLock.NONE);
     }
     if (copy.deleteMarker()) {
-      return run.mirror() || diff.atSource();
+      return run.mirror() || diff.existsAtSource();
     }
     String id = copy.origin().orElseThrow().versionId();
     return run.mirror() && (source.isConfirmedMissing(key.value(), id) || isReplaced(id));
@@ -250,7 +251,7 @@ final class KeyImport implements AutoCloseable {
             diff.surplus()
                 .filter(it -> !it.superseded())
                 .map(VersionHistoryDiff.Surplus::copy)
-                .filter(it -> !isOwnHistory(it))
+                .filter(it -> !isKeptByLocalVersioning(it))
                 .findFirst()
                 .map(this::explainSurplus));
   }
@@ -273,13 +274,13 @@ final class KeyImport implements AutoCloseable {
                       : " is in a different position in the version history"));
     }
     return run.mode() == ImportRun.Mode.CHECK
-        ? newDetails(step).map(_ -> name + " has different tags or a different lock")
+        ? changedTagsAndLock(step).map(_ -> name + " has different tags or a different lock")
         : Optional.empty();
   }
 
   /// Returns whether a copy is an old version that Millrace's versioned bucket has kept, although
   /// the unversioned source has replaced it.
-  private boolean isOwnHistory(HistoryEntry copy) {
+  private boolean isKeptByLocalVersioning(HistoryEntry copy) {
     return !current.equals(Optional.of(copy.id()))
         && copy.origin()
             .map(it -> it.versionId().isEmpty() && !copy.nullVersion())

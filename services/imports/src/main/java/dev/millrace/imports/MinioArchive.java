@@ -67,17 +67,19 @@ public record MinioArchive(
     MinioArchive read() throws IOException {
       JsonNode users = required("users.json");
       JsonNode groups = required("groups.json");
-      JsonNode ofUsers = required("user_mappings.json");
-      JsonNode ofGroups = required("group_mappings.json");
-      reportExternalIdentities("user", ofUsers, users);
-      reportExternalIdentities("group", ofGroups, groups);
+      JsonNode userPolicyMappings = required("user_mappings.json");
+      JsonNode groupPolicyMappings = required("group_mappings.json");
+      reportExternalIdentities("user", userPolicyMappings, users);
+      reportExternalIdentities("group", groupPolicyMappings, groups);
       entry("stsuser_mappings.json").ifPresent(it -> reportExternalIdentities("user", it, users));
       JsonNode keys = required("svcaccts.json");
       return new MinioArchive(
           names(policies).map(name -> new SetPolicy(name, policies.path(name).toString())).toList(),
-          names(groups).map(name -> group(name, groups.path(name), ofGroups.path(name))).toList(),
+          names(groups)
+              .map(name -> group(name, groups.path(name), groupPolicyMappings.path(name)))
+              .toList(),
           names(users)
-              .map(name -> user(name, users.path(name), ofUsers.path(name), groups))
+              .map(name -> user(name, users.path(name), userPolicyMappings.path(name), groups))
               .toList(),
           names(keys).map(id -> serviceAccount(id, keys.path(id), users)).toList(),
           leftOut);
@@ -112,7 +114,7 @@ public record MinioArchive(
     private static ServiceAccount serviceAccount(String id, JsonNode key, JsonNode users) {
       String parent = key.path("parent").asText("");
       JsonNode policy = key.path("sessionPolicy");
-      boolean inherits =
+      boolean inheritsParentPolicies =
           !key.hasNonNull("sessionPolicy")
               || (policy.isObject()
                   && policy.path("Version").asText().isEmpty()
@@ -131,7 +133,7 @@ public record MinioArchive(
           (key.path("name").asText("") + " " + key.path("description").asText("")).strip(),
           enabled(key),
           end,
-          inherits ? Optional.empty() : Optional.of(policy.toString()));
+          inheritsParentPolicies ? Optional.empty() : Optional.of(policy.toString()));
     }
 
     private Map<String, String> policiesOf(String holder, JsonNode mapping) {

@@ -35,7 +35,7 @@ public final class RemovedBuckets {
 
   /// Returns the URL of the source bucket from which this bucket's first imported version came.
   private static Optional<String> source(ImportRun run, BucketName bucket) {
-    return run.stored(bucket, "")
+    return run.listTargetVersions(bucket, "")
         .filter(copy -> CopyIds.isImported(copy.version()))
         .limit(1)
         .map(copy -> new ImportOperations.HistoryRequest(bucket, copy.key(), Optional.empty()))

@@ -38,7 +38,7 @@ import java.util.regex.Pattern;
 /// Millrace can't import. Not thread-safe.
 final class SettingsReader {
   private final SourceBucket source;
-  private final Set<BucketSetting> unknown = EnumSet.noneOf(BucketSetting.class);
+  private final Set<BucketSetting> unreadableSettings = EnumSet.noneOf(BucketSetting.class);
 
   private boolean isMinio;
 
@@ -53,7 +53,7 @@ final class SettingsReader {
 
   /// The settings that [#read] could not read.
   Set<BucketSetting> unknown() {
-    return unknown;
+    return unreadableSettings;
   }
 
   /// Returns the dialect of the policy that [#read] found, or empty for the AWS dialect.
@@ -107,7 +107,7 @@ final class SettingsReader {
       BucketSetting setting, Supplier<Optional<XmlElement>> xml, Function<XmlElement, T> parse) {
     Optional<T> value = attempt(displayName(setting), () -> xml.get().map(parse));
     if (value.isEmpty()) {
-      unknown.add(setting);
+      unreadableSettings.add(setting);
     }
     return value;
   }
@@ -119,7 +119,7 @@ final class SettingsReader {
       if (e instanceof MillraceException failure && failure.code() != ErrorCode.BAD_INPUT) {
         throw failure;
       }
-      source.omit(what + " (" + e.getMessage() + ")");
+      source.reportOmitted(what + " (" + e.getMessage() + ")");
       return Optional.empty();
     }
   }
@@ -127,10 +127,10 @@ final class SettingsReader {
   private boolean suspended(XmlElement xml) {
     if (!xml.all("ExcludedPrefixes").isEmpty()
         || xml.text("ExcludeFolders").orElse("").equals("true")) {
-      source.omit("exclusions from versioning");
+      source.reportOmitted("exclusions from versioning");
     }
     if (xml.text("MfaDelete").orElse("").equals("Enabled")) {
-      source.omit("MFA delete");
+      source.reportOmitted("MFA delete");
     }
     return xml.text("Status").orElse("").equals("Suspended");
   }
@@ -156,14 +156,14 @@ final class SettingsReader {
   private Optional<String> policy(BucketName target) {
     BufferedResponse response = source.server().response(source.request("policy"));
     isMinio = response.isFromMinio();
-    if (response.refused(it -> it.meansNotConfigured() || it.notImplemented())) {
+    if (response.failedWith(it -> it.meansNotConfigured() || it.notImplemented())) {
       return Optional.empty();
     }
     String json = new String(response.body().toArray(), UTF_8).strip();
     if (!json.startsWith("{")) {
-      unknown.add(BucketSetting.POLICY);
-      source.omit(
-          response.refused(ErrorResponse::denied)
+      unreadableSettings.add(BucketSetting.POLICY);
+      source.reportOmitted(
+          response.failedWith(ErrorResponse::denied)
               ? "policy (the key may not read that)"
               : "policy (the source does not send it)");
       return Optional.empty();
@@ -186,11 +186,11 @@ final class SettingsReader {
     ArrayNode kept = policy.putArray("Statement");
     for (int i = 0; i < statements.size(); i++) {
       if (statements.get(i) instanceof ObjectNode statement
-          && namesAnyone(statement.path("Principal"))) {
+          && includesEveryone(statement.path("Principal"))) {
         statement.putObject("Principal").putArray("AWS").add("*");
         kept.add(statement);
       } else {
-        source.omit(
+        source.reportOmitted(
             "statement %s of the policy (it names users, so it has no effect at MinIO)"
                 .formatted(i + 1));
       }
@@ -198,9 +198,9 @@ final class SettingsReader {
     return kept.isEmpty() ? Optional.empty() : Optional.of(policy.toString());
   }
 
-  private static boolean namesAnyone(JsonNode principal) {
+  private static boolean includesEveryone(JsonNode principal) {
     return principal.asText().equals("*")
-        || principal.valueStream().anyMatch(SettingsReader::namesAnyone);
+        || principal.valueStream().anyMatch(SettingsReader::includesEveryone);
   }
 
   /// Parses the lifecycle rules. Omitting a rule or a transition is safe, because it never deletes
@@ -214,7 +214,7 @@ final class SettingsReader {
       List<XmlElement> kept =
           rule.children().stream().filter(it -> !it.name().endsWith("Transition")).toList();
       if (kept.size() < rule.children().size()) {
-        source.omit("transitions of " + what);
+        source.reportOmitted("transitions of " + what);
       }
       attempt(what, () -> Optional.of(LifecycleXml.rule(new XmlElement("Rule", "", kept), unnamed)))
           .ifPresent(rules::add);
@@ -244,6 +244,6 @@ final class SettingsReader {
   private void reportIfSet(
       String what, String parameter, String root, Predicate<XmlElement> isSet) {
     attempt(what, () -> source.read(source.request(parameter), root, what).filter(isSet))
-        .ifPresent(_ -> source.omit(what));
+        .ifPresent(_ -> source.reportOmitted(what));
   }
 }

@@ -28,7 +28,7 @@ final class SourceBucket {
   private final Optional<XmlElement> versioning;
   private final Optional<XmlElement> objectLock;
   private final ObjectListing listing;
-  private volatile boolean locksKnown;
+  private volatile boolean allLocksReadable;
 
   /// Queries the bucket's versioning and object lock settings.
   ///
@@ -49,7 +49,7 @@ final class SourceBucket {
         versioned || versioning.isEmpty()
             ? read(request("object-lock"), "ObjectLockConfiguration", "object locks")
             : Optional.of(empty("ObjectLockConfiguration"));
-    this.locksKnown = objectLock.isPresent();
+    this.allLocksReadable = objectLock.isPresent();
   }
 
   private boolean listingHasVersions(String prefix) {
@@ -65,8 +65,8 @@ final class SourceBucket {
             name,
             Map.of("versions", "", "prefix", prefix, "max-keys", "1", "encoding-type", "url"));
     BufferedResponse response = server.response(first);
-    if (response.refused(it -> it.denied() || it.notImplemented())) {
-      omit("older versions and version ids (the source does not list them for this key)");
+    if (response.failedWith(it -> it.denied() || it.notImplemented())) {
+      reportOmitted("older versions and version ids (the source does not list them for this key)");
       return false;
     }
     return true;
@@ -109,10 +109,10 @@ final class SourceBucket {
 
   /// Returns whether every object lock requested so far could be read.
   boolean locksKnown() {
-    return locksKnown;
+    return allLocksReadable;
   }
 
-  void omit(String what) {
+  void reportOmitted(String what) {
     omissionListener.accept(what);
   }
 
@@ -129,12 +129,12 @@ final class SourceBucket {
   /// @return empty if the access key may not read it
   Optional<XmlElement> read(Request request, String root, String what) {
     BufferedResponse response = server.response(request);
-    if (response.refused(ErrorResponse::denied)) {
-      omit(what + " (the key may not read that)");
+    if (response.failedWith(ErrorResponse::denied)) {
+      reportOmitted(what + " (the key may not read that)");
       return Optional.empty();
     }
     return Optional.of(
-        response.refused(it -> it.meansNotConfigured() || it.notImplemented())
+        response.failedWith(it -> it.meansNotConfigured() || it.notImplemented())
             ? empty(root)
             : response.read(root, xml -> xml));
   }
@@ -172,7 +172,7 @@ final class SourceBucket {
         read(request(version, "retention"), "Retention", "object locks");
     Optional<XmlElement> hold = read(request(version, "legal-hold"), "LegalHold", "object locks");
     if (retention.isEmpty() || hold.isEmpty()) {
-      locksKnown = false;
+      allLocksReadable = false;
       return Optional.empty();
     }
     return Optional.of(
@@ -196,6 +196,6 @@ final class SourceBucket {
   boolean isConfirmedMissing(String key, String id) {
     var head =
         Request.of("HEAD", name + "/" + key, id.isEmpty() ? Map.of() : Map.of("versionId", id));
-    return server.response(head).refused(it -> it.status() == 404);
+    return server.response(head).failedWith(it -> it.status() == 404);
   }
 }

@@ -90,9 +90,9 @@ record VersionCopy(
     try (SourceBody again = open()) {
       ObjectInfo copy = put(again, new Expected(md5, List.of()), tags, lock);
       if (!copy.etag().equalsIgnoreCase(version.etag())) {
-        source.omit("ETags that are not the MD5 of their object");
+        source.reportOmitted("ETags that are not the MD5 of their object");
       } else if (PartsDigest.isEtag(copy.etag())) {
-        source.omit("the part sizes of some multipart uploads");
+        source.reportOmitted("the part sizes of some multipart uploads");
       }
       return copy;
     }
@@ -132,7 +132,7 @@ record VersionCopy(
 
   private Map<String, String> metadata(Map<String, String> headers) {
     if (headers.containsKey("x-amz-missing-meta")) {
-      source.omit("metadata that the source can't send");
+      source.reportOmitted("metadata that the source can't send");
     }
     Map<String, String> metadata = new HashMap<>();
     headers.forEach((name, value) -> {

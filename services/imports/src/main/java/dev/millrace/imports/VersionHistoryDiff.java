@@ -51,7 +51,7 @@ final class VersionHistoryDiff implements AutoCloseable {
   private long sourceCount;
   private long targetCount;
   private long oldestStandIns;
-  private boolean blocked;
+  private boolean wouldUndoLocalChange;
 
   /// Reads and compares both histories.
   ///
@@ -75,7 +75,7 @@ final class VersionHistoryDiff implements AutoCloseable {
         targetCount++;
       });
       boolean anyCopy = copies.sorted().findAny().isPresent();
-      blocked =
+      wouldUndoLocalChange =
           sourceCount > 0
               && current
                   .filter(it -> !imported.test(it) && (anyCopy || !it.deleteMarker()))
@@ -136,11 +136,11 @@ final class VersionHistoryDiff implements AutoCloseable {
           && deletedInMillrace
           && depth > 0) {
         depth = 0;
-        blocked = false;
+        wouldUndoLocalChange = false;
       } else if (pair.version().deleteMarker() && standIns > 0) {
         standIns--;
         depth--;
-        blocked &= depth > 0;
+        wouldUndoLocalChange &= depth > 0;
       } else {
         inPlace = false;
         standIns = 0;
@@ -156,13 +156,13 @@ final class VersionHistoryDiff implements AutoCloseable {
   }
 
   /// Whether the source has the key.
-  boolean atSource() {
+  boolean existsAtSource() {
     return sourceCount > 0;
   }
 
   /// Whether the steps would undo what someone has written or deleted in Millrace.
   boolean wouldUndoLocalChange() {
-    return blocked;
+    return wouldUndoLocalChange;
   }
 
   /// Returns the steps, oldest first.

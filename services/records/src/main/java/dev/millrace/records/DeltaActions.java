@@ -55,7 +55,7 @@ final class DeltaActions {
   }
 
   /// Returns whether Millrace supports each of the settings in this file.
-  Map<Setting, Boolean> supported() {
+  Map<Setting, Boolean> supportedSettings() {
     return Map.copyOf(supported);
   }
 

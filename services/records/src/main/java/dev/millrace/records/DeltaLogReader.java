@@ -49,7 +49,7 @@ public final class DeltaLogReader {
     this.backend = backend;
   }
 
-  /// Returns a log file's [DeltaActions#supported], if the file was read recently.
+  /// Returns a log file's [DeltaActions#supportedSettings], if the file was read recently.
   Optional<Map<DeltaActions.Setting, Boolean>> cachedSettings(Listed file) {
     return settings.get(file.version());
   }
@@ -68,7 +68,7 @@ public final class DeltaLogReader {
                   .flatMap(this::content)
                   .flatMap(json ->
                       DeltaActions.parse(json, (path, state) -> files.accept(root + path, state)));
-          actions.ifPresent(it -> settings.put(file.id(), it.supported()));
+          actions.ifPresent(it -> settings.put(file.id(), it.supportedSettings()));
           return actions;
         });
   }

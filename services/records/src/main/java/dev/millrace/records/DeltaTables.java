@@ -69,14 +69,14 @@ public record DeltaTables(
       }
     }
     Map<String, State> states = new TreeMap<>();
-    byRoot.forEach((root, own) -> states.putAll(states(root, own)));
+    byRoot.forEach((root, keysInRoot) -> states.putAll(states(root, keysInRoot)));
     return states;
   }
 
   private Map<String, State> states(String root, Set<String> keys) {
     List<Listed> log =
         versions
-            .current(new KeyScope(bucket, root + DeltaNames.LOG))
+            .currentVersions(new KeyScope(bucket, root + DeltaNames.LOG))
             .filter(file -> DeltaNames.tableOfLogFile(key(file)).filter(root::equals).isPresent())
             .toList();
     if (log.isEmpty()) {
@@ -155,7 +155,7 @@ public record DeltaTables(
               .allMatch(name -> readSidecar(root, name, recordAction))) {
         return Optional.of(State.UNKNOWN);
       }
-      actions.get().supported().forEach(supported::putIfAbsent);
+      actions.get().supportedSettings().forEach(supported::putIfAbsent);
       statesByKey.forEach(states::putIfAbsent);
     }
     return supported.containsValue(false) ? Optional.of(State.UNSUPPORTED) : Optional.empty();
@@ -178,12 +178,12 @@ public record DeltaTables(
   ///
   /// @return false if other data files may be affected too, as they are by a table's first commit
   ///   (version 0) or by a change of its settings
-  public boolean changes(ObjectKey logFile, BiConsumer<String, State> actions) {
+  public boolean forEachAffectedFile(ObjectKey logFile, BiConsumer<String, State> actions) {
     if (DeltaNames.tableOfCommit(logFile.value()).isPresent()) {
       return !logFile.value().endsWith("0".repeat(20) + ".json")
           && reader
               .read(ObjectRef.current(bucket, logFile), actions)
-              .filter(it -> it.supported().isEmpty())
+              .filter(it -> it.supportedSettings().isEmpty())
               .isPresent();
     }
     // A checkpoint adds nothing new, unless the commits that lead up to it are missing.

@@ -40,7 +40,7 @@ public record FileIndex<T extends Record>(
   private static final String BUILT_MARKER = "!";
 
   /// How many records are indexed concurrently. Concurrent changes share a catalog commit.
-  private static final int AT_ONCE = 32;
+  private static final int CONCURRENT_REINDEXES = 32;
 
   /// An index entry, which points to a record by its key.
   public record Entry(String key) {}
@@ -55,7 +55,7 @@ public record FileIndex<T extends Record>(
   }
 
   /// Returns the prefix of the terms of all names that a scope covers.
-  public static String within(KeyScope scope) {
+  public static String termPrefix(KeyScope scope) {
     return scope.folder() ? scope.toString() : term(scope);
   }
 
@@ -63,7 +63,7 @@ public record FileIndex<T extends Record>(
   public static boolean mayFind(
       Records records, Kind<?> kind, Kind<Entry> entries, KeyScope scope) {
     return records.any(entries, BUILT_MARKER)
-        ? records.any(entries, within(scope))
+        ? records.any(entries, termPrefix(scope))
         : records.any(kind, "");
   }
 
@@ -115,7 +115,7 @@ public record FileIndex<T extends Record>(
 
   /// Finds records by terms that every release has indexed, so the index needn't be built first.
   /// The stream reads records lazily, and ends after `maxEntries` index entries.
-  public Stream<Row<T>> first(List<String> prefixes, int maxEntries) {
+  public Stream<Row<T>> findWithoutBuilding(List<String> prefixes, int maxEntries) {
     return prefixes.stream()
         .flatMap(prefix -> records.stream(entries, prefix))
         .limit(maxEntries)
@@ -142,7 +142,7 @@ public record FileIndex<T extends Record>(
           records.stream(kind, "")
               .gather(
                   Gatherers.mapConcurrent(
-                      AT_ONCE, row -> Records.retrying(() -> reindex(row.key()))))
+                      CONCURRENT_REINDEXES, row -> Records.retrying(() -> reindex(row.key()))))
               .forEach(_ -> {});
           records.change(entries.put(BUILT_MARKER, new Entry("")));
         });

@@ -42,7 +42,7 @@ public record Kind<T extends Record>(String name, Class<T> type, Access access, 
 
   /// Returns a copy for a kind that older nodes must not ignore. [Records] rejects writes to it
   /// with UNSUPPORTED until the cluster has been upgraded to the data format `first`.
-  public Kind<T> since(int first) {
+  public Kind<T> sinceFormat(int first) {
     return new Kind<>(name, type, access, first);
   }
 

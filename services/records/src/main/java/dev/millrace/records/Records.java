@@ -25,7 +25,7 @@ public final class Records {
   private final Catalog catalog;
 
   /// The highest data format version that the cluster is known to have been upgraded to.
-  private final AtomicInteger knownFormat = new AtomicInteger(FeatureFormat.RECORDS);
+  private final AtomicInteger confirmedFormat = new AtomicInteger(FeatureFormat.RECORDS);
 
   public Records(Catalog catalog) {
     this.catalog = catalog;
@@ -66,9 +66,10 @@ public final class Records {
   }
 
   /// Fails with UNSUPPORTED unless the cluster has been upgraded to this data format version. Call
-  /// it before writing a field that older nodes must not ignore. For a whole kind use [Kind#since].
+  /// it before writing a field that older nodes must not ignore. For a whole kind use
+  /// [Kind#sinceFormat].
   public void requireFormat(int format) {
-    if (format <= knownFormat.get()) {
+    if (format <= confirmedFormat.get()) {
       return;
     }
     if (format >= FeatureFormat.MOVES) {
@@ -78,19 +79,19 @@ public final class Records {
       // 9, so that command serves as the test.
       catalog.execute(new CatalogCommand.IndexJobs());
     }
-    knownFormat.accumulateAndGet(format, Math::max);
+    confirmedFormat.accumulateAndGet(format, Math::max);
   }
 
   /// Whether the cluster has been upgraded to this data format version, so that [#requireFormat]
   /// passes.
-  public boolean inForce(int format) {
+  public boolean isFormatEnabled(int format) {
     return Failures.tolerating(ErrorCode.UNSUPPORTED, () -> requireFormat(format));
   }
 
   /// Returns the failure in a form that may be stored. Before data format 13, its error code and
   /// details are removed.
   public ErrorMessage storable(ErrorMessage failure) {
-    return failure.info().isEmpty() || inForce(FeatureFormat.RELEASE_07)
+    return failure.info().isEmpty() || isFormatEnabled(FeatureFormat.RELEASE_07)
         ? failure
         : new ErrorMessage(failure.text(), Optional.empty());
   }

@@ -41,7 +41,7 @@ public final class Suspensions {
   public <T extends Record> void suspend(
       Kind<T> kind, String key, T before, T suspended, String label) {
     var suspension = new Suspension(label, new String(RecordJson.bytes(before), UTF_8));
-    if (StorePause.isOn(catalog)
+    if (StorePause.isPaused(catalog)
         && RecordJson.bytes(suspension).length <= RecordChange.VALUE_BYTES) {
       records.change(kind.put(key, suspended), KIND.put(kind.name() + "/" + key, suspension));
     } else {
@@ -71,7 +71,7 @@ public final class Suspensions {
         boolean unchanged = isUnchanged(row);
         records.change(
             unchanged && undo
-                ? List.of(KIND.delete(row), undoing(row))
+                ? List.of(KIND.delete(row), restoreChange(row))
                 : List.of(KIND.delete(row)));
         if (unchanged) {
           labels.add(row.value().label());
@@ -86,14 +86,14 @@ public final class Suspensions {
   }
 
   private boolean isUnchanged(Row<Suspension> row) {
-    RecordChange change = undoing(row);
+    RecordChange change = restoreChange(row);
     return catalog
         .query(new CatalogQuery.GetRecord(change.kind(), change.key()))
         .filter(it -> it.revision() == row.revision())
         .isPresent();
   }
 
-  private static RecordChange undoing(Row<Suspension> row) {
+  private static RecordChange restoreChange(Row<Suspension> row) {
     String[] name = row.key().split("/", 2);
     return RecordChange.put(name[0], name[1], Bytes.copyOf(row.value().before().getBytes(UTF_8)))
         .expecting(row.revision());

@@ -39,7 +39,7 @@ public record UncheckedVersionLookup(Catalog catalog) {
 
   /// The spec from which a job's outputs were computed. For a reused result, that is the earlier
   /// job's spec.
-  public Optional<JobSpec> computedBy(JobId id) {
+  public Optional<JobSpec> specOfOriginalJob(JobId id) {
     return job(id).map(job -> job.reusedFrom().flatMap(this::job).orElse(job).spec());
   }
 
@@ -56,7 +56,7 @@ public record UncheckedVersionLookup(Catalog catalog) {
   }
 
   /// The current versions of the files that are not deleted, by key.
-  public Stream<Listed> current(KeyScope scope) {
+  public Stream<Listed> currentVersions(KeyScope scope) {
     return list(scope, false, Optional.empty());
   }
 

@@ -15,7 +15,7 @@ final class RecordsTest {
   private record Note(String text) {}
 
   private static final Kind<Note> ANY = new Kind<>("note", Note.class, Kind.Access.NONE);
-  private static final Kind<Note> NEW = ANY.since(FeatureFormat.MOVES);
+  private static final Kind<Note> NEW = ANY.sinceFormat(FeatureFormat.MOVES);
 
   private final MemoryCatalog catalog = new MemoryCatalog(Clock.system());
   private final Records records = new Records(catalog);
@@ -30,7 +30,7 @@ final class RecordsTest {
     records.change(ANY.put("old", new Note("a")));
     assertThatThrownBy(() -> records.change(NEW.put("new", new Note("b")).expecting(0)))
         .hasMessageContaining("format 9");
-    assertThat(records.inForce(FeatureFormat.MOVES)).isFalse();
+    assertThat(records.isFormatEnabled(FeatureFormat.MOVES)).isFalse();
     records.change(NEW.delete("old"));
     assertThat(records.all(NEW, "")).isEmpty();
 

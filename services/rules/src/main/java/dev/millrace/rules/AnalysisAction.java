@@ -61,7 +61,7 @@ record AnalysisAction(
 
   @Override
   public boolean isInput(ObjectKey key) {
-    return scope.selects(key) && Recordings.isMain(KeyPaths.name(key.value()));
+    return scope.selects(key) && Recordings.isMainFile(KeyPaths.name(key.value()));
   }
 
   @Override
@@ -93,7 +93,7 @@ record AnalysisAction(
   }
 
   @Override
-  public Optional<String> software() {
+  public Optional<String> codeVersions() {
     return scriptVersions().stream()
         .flatMap(ref -> ref.version().stream())
         .map(String::valueOf)
@@ -131,7 +131,7 @@ record AnalysisAction(
     var main = new StoredSource(parts.engine().files(), ObjectRef.of(current), current.sizeBytes());
     String folder = KeyPaths.parent(current.key().value());
     List<ObjectKey> companions =
-        Signals.parts(new Recording(main, main::sibling)).stream()
+        Signals.companionFileNames(new Recording(main, main::sibling)).stream()
             .filter(name -> !name.equals(main.name()))
             .map(name -> new ObjectKey(folder + name))
             .toList();
@@ -139,7 +139,7 @@ record AnalysisAction(
     // A recording keeps the name of its result, unless an edit has changed the rule's folder.
     boolean keepsOutputName = List.of(path, Recordings.nameOf(path)).contains(queued.output());
     TrackedFile file =
-        queued.planned(companions, keepsOutputName ? queued.output() : outputName(queued.key()));
+        queued.withPlan(companions, keepsOutputName ? queued.output() : outputName(queued.key()));
     List<ObjectRef> inputs = new ArrayList<>(List.of(main.ref()));
     for (ObjectKey companion : companions) {
       Optional<StoredVersion> found = parts.versions().find(scope.current(companion));
@@ -160,7 +160,7 @@ record AnalysisAction(
   public String outputName(ObjectKey key) {
     String stem = Recordings.nameOf(key.value());
     boolean nameCollides =
-        StoredSource.under(parts.engine().files(), scope.bucket(), stem + ".").stream()
+        StoredSource.listWithPrefix(parts.engine().files(), scope.bucket(), stem + ".").stream()
             .map(other -> other.ref().key())
             .anyMatch(other ->
                 !other.equals(key)
@@ -200,7 +200,7 @@ record AnalysisAction(
         .filter(job ->
             parts
                 .versions()
-                .computedBy(job)
+                .specOfOriginalJob(job)
                 .filter(spec -> matches(spec, file, inputs))
                 .isPresent());
   }
@@ -277,11 +277,11 @@ record AnalysisAction(
 
   private Stream<ObjectRef> inputs(TrackedFile file) {
     return Stream.concat(
-        Stream.of(file.in(scope.bucket())), file.companions().stream().map(scope::current));
+        Stream.of(file.inputRef(scope.bucket())), file.companions().stream().map(scope::current));
   }
 
   private String templateOf(TrackedFile file) {
-    return TemplateJson.argument(template.forFile(inputPath(file)));
+    return TemplateJson.toJobArgument(template.forFile(inputPath(file)));
   }
 
   private String inputPath(TrackedFile file) {

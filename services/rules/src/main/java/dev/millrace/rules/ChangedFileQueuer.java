@@ -52,7 +52,7 @@ record ChangedFileQueuer(
         parts.feed(bucket).trim();
       }
     }
-    Optional<String> software = action.software();
+    Optional<String> software = action.codeVersions();
     if (!software.equals(trackedFiles.progress().software())) {
       trackedFiles.commit(trackedFiles.progress().withSoftware(software).rescanning());
     }
@@ -69,7 +69,7 @@ record ChangedFileQueuer(
   private boolean readPage(BucketName bucket) {
     Feed feed = parts.feed(bucket);
     Row<Long> cursor =
-        feed.cursor(rule.subscriber())
+        feed.cursor(rule.feedSubscriberName())
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.NO_SUCH_RECORD,
@@ -83,7 +83,7 @@ record ChangedFileQueuer(
     List<FeedEntry> changes =
         batch.entries().stream().filter(entry -> scope.changesInput(bucket, entry)).toList();
     List<TrackedFile> files = new ArrayList<>();
-    RuleParts.lookUpConcurrently(changes, this::changedBy).forEach(files::addAll);
+    RuleParts.lookUpConcurrently(changes, this::inputsChangedBy).forEach(files::addAll);
     if (action.hasCompanions()) {
       RuleParts.lookUpConcurrently(
               changes.stream().map(FeedEntry::key).distinct().toList(),
@@ -102,7 +102,8 @@ record ChangedFileQueuer(
                     || trackedFiles.progress().jobs().stream()
                         .noneMatch(it -> wrote(it.job(), entry)))
             .toList();
-    RuleParts.lookUpConcurrently(outputChanges, this::affectedBy).forEach(files::addAll);
+    RuleParts.lookUpConcurrently(outputChanges, this::inputsWithChangedOutput)
+        .forEach(files::addAll);
     queue(files);
     List<FeedEntry> commits =
         batch.entries().stream().filter(entry -> scope.commitsToInput(bucket, entry)).toList();
@@ -122,27 +123,27 @@ record ChangedFileQueuer(
   ///
   /// @return false when all files have to be checked instead
   private boolean queueDeltaChanges(List<FeedEntry> commits, BucketName bucket) {
-    Set<ObjectKey> named = new HashSet<>();
+    Set<ObjectKey> changedKeys = new HashSet<>();
     BiConsumer<String, DeltaTables.State> collectKey =
         (key, _) ->
             Failures.emptyOn(Failures.USER_ERRORS, () -> new ObjectKey(key))
-                .filter(it -> named.size() < Limits.PAGE_ENTRIES && action.isInput(it))
-                .ifPresent(named::add);
+                .filter(it -> changedKeys.size() < Limits.PAGE_ENTRIES && action.isInput(it))
+                .ifPresent(changedKeys::add);
     for (FeedEntry commit : commits) {
-      if (!parts.deltaTables(bucket).changes(commit.key(), collectKey)
-          || named.size() == Limits.PAGE_ENTRIES) {
+      if (!parts.deltaTables(bucket).forEachAffectedFile(commit.key(), collectKey)
+          || changedKeys.size() == Limits.PAGE_ENTRIES) {
         return false;
       }
     }
     Stream.concat(
-            named.stream().flatMap(this::filesOf),
+            changedKeys.stream().flatMap(this::filesOf),
             trackedFiles.files(TrackedFile.State.INCOMPLETE).filter(TrackedFile::waitsForLog))
         .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
         .forEach(this::queue);
     return true;
   }
 
-  private List<TrackedFile> changedBy(FeedEntry entry) {
+  private List<TrackedFile> inputsChangedBy(FeedEntry entry) {
     ObjectKey key = entry.key();
     if (!action.isInput(key)) {
       return List.of();
@@ -164,7 +165,7 @@ record ChangedFileQueuer(
 
   /// Returns the inputs whose output someone else has written or deleted. An input whose job failed
   /// isn't retried for that reason.
-  private List<TrackedFile> affectedBy(FeedEntry entry) {
+  private List<TrackedFile> inputsWithChangedOutput(FeedEntry entry) {
     OutputNames names = ownership.names();
     return names
         .inputsOfFile(entry.key().value().substring(names.scope().output().path().length()))
@@ -229,12 +230,12 @@ record ChangedFileQueuer(
     List<TrackedFileStore.Transition> transitions =
         transitions(files.stream().filter(file -> seen.add(file.key())).toList());
     var relocation = new OutputRelocation(parts, action, ownership, owner);
-    if (relocation.follow(transitions.stream().flatMap(it -> it.before().stream()).toList())) {
+    if (relocation.followMoves(transitions.stream().flatMap(it -> it.before().stream()).toList())) {
       transitions =
           transitions(
                   files.stream()
                       .filter(file -> seen.remove(file.key()))
-                      .map(TrackedFile::fresh)
+                      .map(TrackedFile::reset)
                       .toList())
               .stream()
               .filter(it ->
@@ -251,7 +252,7 @@ record ChangedFileQueuer(
         file -> {
           Optional<TrackedFile> known = trackedFiles.file(file.key());
           return new TrackedFileStore.Transition(
-              known, Optional.of(known.map(TrackedFile::changed).orElse(file)));
+              known, Optional.of(known.map(TrackedFile::afterChange).orElse(file)));
         });
   }
 }

@@ -126,13 +126,13 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
   }
 
   @Override
-  public Optional<String> software() {
-    if (pattern.program().isQuery() && parts.records().inForce(FeatureFormat.RELEASE_05)) {
+  public Optional<String> codeVersions() {
+    if (pattern.program().isQuery() && parts.records().isFormatEnabled(FeatureFormat.RELEASE_05)) {
       // The rule rechecks its files when this value changes: when a Delta table's log appears or
       // disappears, or if an earlier release ignored the log.
       return DeltaNames.enclosingFolders(scope.input().path()).stream()
           .map(root -> new KeyScope(scope.bucket(), root + DeltaNames.LOG))
-          .filter(log -> parts.versions().current(log).findAny().isPresent())
+          .filter(log -> parts.versions().currentVersions(log).findAny().isPresent())
           .findAny()
           .map(_ -> DeltaNames.LOG);
     }
@@ -147,15 +147,15 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     // the upgrade, so that the outputs of a command that starts such processes are checked again.
     return pattern.program() instanceof Program.Executable command
             && BackgroundProcesses.usesBackgroundSyntax(command)
-            && parts.records().inForce(FeatureFormat.RELEASE_06)
+            && parts.records().isFormatEnabled(FeatureFormat.RELEASE_06)
         ? Optional.of(version.orElse("") + "+background")
         : version;
   }
 
-  private boolean exists(WithFiles named) {
+  private boolean exists(WithFiles withFiles) {
     return parts
         .versions()
-        .current(new KeyScope(named.bucket(), named.path()))
+        .currentVersions(new KeyScope(withFiles.bucket(), withFiles.path()))
         .anyMatch(file -> !file.key().value().endsWith("/"));
   }
 
@@ -163,7 +163,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
   public TrackedFile plan(TrackedFile file, StoredVersion current) {
     List<ObjectKey> needed =
         companions().of(file.key().value()).stream().map(ObjectKey::new).toList();
-    TrackedFile planned = file.planned(needed, "");
+    TrackedFile planned = file.withPlan(needed, "");
     return needed.stream()
         .filter(key -> parts.versions().find(scope.current(key)).isEmpty())
         .findFirst()
@@ -183,7 +183,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
         .options()
         .withSandbox(Optional.of(JobSandbox.STRICTEST))
         .withOverwrite(
-            parts.records().inForce(FeatureFormat.RELEASE_07)
+            parts.records().isFormatEnabled(FeatureFormat.RELEASE_07)
                 ? Optional.of(Overwrite.of(Overwrite.Mode.GENERATED))
                 : Optional.empty());
   }
@@ -192,7 +192,7 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     Program program = pattern.program();
     return new JobRequest(
         program.with(program.settings().withEach(true)),
-        files.stream().map(file -> file.in(scope.bucket())).toList(),
+        files.stream().map(file -> file.inputRef(scope.bucket())).toList(),
         files.stream().map(file -> scope.path(file.key())).toList(),
         Optional.of(scope.output().bucket()),
         Optional.of(new ObjectKey(scope.output().path())),

@@ -25,12 +25,13 @@ record MovedInputName(KeyScope name, Optional<Long> sinceMillis) {
     if (file.version().isEmpty() || movesFrom(parts, old).findAny().isEmpty()) {
       return Optional.empty();
     }
-    ObjectRef present =
+    ObjectRef currentRef =
         MoveRecord.present(
             parts.catalog()::query, new ObjectRef(bucket, file.input(), file.version()));
     MovedInputName found =
-        file.seenMillis().isEmpty() || parts.versions().find(present).isPresent()
-            ? new MovedInputName(KeyScope.of(present.bucket(), present.key()), file.seenMillis())
+        file.seenMillis().isEmpty() || parts.versions().find(currentRef).isPresent()
+            ? new MovedInputName(
+                KeyScope.of(currentRef.bucket(), currentRef.key()), file.seenMillis())
             : followByTime(parts, old, file.version().get(), file.seenMillis().get());
     return Optional.of(found).filter(it -> !it.name.equals(old));
   }
@@ -53,14 +54,14 @@ record MovedInputName(KeyScope name, Optional<Long> sinceMillis) {
                 .filter(move -> move.timeMillis() > sinceMillis)
                 .min(CHRONOLOGICAL),
             Optional::isPresent,
-            last -> last.flatMap(move -> next(parts, move)))
+            last -> last.flatMap(move -> nextMove(parts, move)))
         .flatMap(Optional::stream)
         .reduce((_, later) -> later)
         .map(move -> new MovedInputName(move.to(), Optional.of(move.timeMillis())))
         .orElse(new MovedInputName(old, Optional.of(seenMillis)));
   }
 
-  private static Optional<MoveRecord> next(RuleParts parts, MoveRecord last) {
+  private static Optional<MoveRecord> nextMove(RuleParts parts, MoveRecord last) {
     return movesFrom(parts, last.to())
         .filter(move -> CHRONOLOGICAL.compare(move, last) > 0)
         .min(CHRONOLOGICAL);

@@ -52,7 +52,7 @@ final class OrphanedOutputs {
     this.analyses = new FileAnalyses(parts.catalog());
     this.neighbours =
         parts
-            .neighbours(rule)
+            .rulesSharingOutput(rule)
             .map(other -> new OutputNames(other, parts.trackedFiles(other)))
             .toList();
   }
@@ -71,7 +71,7 @@ final class OrphanedOutputs {
         .flatMap(output ->
             parts
                 .versions()
-                .computedBy(analysis.job())
+                .specOfOriginalJob(analysis.job())
                 .flatMap(spec -> sources.nameAfterMovesAndRenames(spec.inputs().getFirst()))
                 .filter(recording -> !recording.bucket().system() && !scope.selects(recording))
                 .map(recording -> new MovedRecording(output, recording)));
@@ -95,7 +95,7 @@ final class OrphanedOutputs {
     boolean reachedEnd =
         parts
             .versions()
-            .current(scope.output())
+            .currentVersions(scope.output())
             .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
             .flatMap(this::findInPage)
             .allMatch(file -> {
@@ -118,7 +118,7 @@ final class OrphanedOutputs {
             .filesAfter(scope.input().path() + names.stem(path(page.getFirst().key())))
             .limit(page.size())
             .takeWhile(file -> file.key().value().startsWith(scope.input().path()))
-            .map(names::of)
+            .map(names::outputPathOf)
             .collect(Collectors.toSet());
     return RuleParts.lookUpConcurrently(
             page.stream()
@@ -143,7 +143,7 @@ final class OrphanedOutputs {
   }
 
   private boolean isOrphan(OutputSource source) {
-    return couldBeOwn(source)
+    return couldBeFromThisRule(source)
         && sources.nameAfterMovesAndRenames(source.input()).stream()
             .allMatch(name -> hasOtherOutput(name, source))
         && !belongsToTrackedInput(source.output());
@@ -172,7 +172,7 @@ final class OrphanedOutputs {
 
   /// Returns whether this rule could have produced an output. The recorded input name may predate a
   /// rename of the rule's folder.
-  private boolean couldBeOwn(OutputSource source) {
+  private boolean couldBeFromThisRule(OutputSource source) {
     ObjectRef input = source.input();
     if (input.bucket().system()
         || action instanceof SummaryAction

@@ -57,15 +57,17 @@ final class OutputMoves {
   Stream<Renamed> outputsToMove() {
     return move.renames().stream()
         .flatMap(rename ->
-            wholeFolder(rename).map(Stream::of).orElseGet(() -> renamesForFormerInputs(rename)));
+            outputFolderRename(rename)
+                .map(Stream::of)
+                .orElseGet(() -> renamesForFormerInputs(rename)));
   }
 
   /// Counts the outputs of files that have left the rule, for which the move found no new name.
-  long leftBehind() {
+  long countOutputsLeftBehind() {
     return move.renames().stream()
-        .filter(rename -> !goesAlong(outputFolderForFormerInputs(rename.from())))
+        .filter(rename -> !isPartOfMove(outputFolderForFormerInputs(rename.from())))
         .flatMap(this::renamesForFormerInputs)
-        .filter(output -> move.target(output.from()).isEmpty())
+        .filter(output -> move.newNameOf(output.from()).isEmpty())
         .count();
   }
 
@@ -73,23 +75,23 @@ final class OutputMoves {
   Optional<KeyScope> stayingFolder() {
     return move.sources().stream()
         .filter(source -> source.folder() && scope.mayRead(source))
-        .map(this::folderOf)
-        .filter(folder -> !goesAlong(folder))
+        .map(this::outputFolderOf)
+        .filter(folder -> !isPartOfMove(folder))
         .flatMap(Optional::stream)
         .findFirst();
   }
 
   /// Counts the queued inputs that the move takes out of the rule before they have been processed.
-  long unprocessed() {
+  long countUnprocessedInputsMovedOut() {
     return ownership
         .names()
         .trackedFiles()
         .files(TrackedFile.State.QUEUED)
         .filter(file ->
-            move.target(KeyScope.of(scope.bucket(), file.input()))
+            move.newNameOf(KeyScope.of(scope.bucket(), file.input()))
                 .filter(to -> !ownership.isInput(to))
                 .isPresent())
-        .filter(file -> versions.find(file.in(scope.bucket())).isPresent())
+        .filter(file -> versions.find(file.inputRef(scope.bucket())).isPresent())
         .count();
   }
 
@@ -100,21 +102,21 @@ final class OutputMoves {
         move.renames().stream()
             .filter(
                 it -> it.from().folder() ? scope.mayRead(it.from()) : ownership.isInput(it.from()))
-            .filter(it -> !goesAlong(folderOf(it.from())))
+            .filter(it -> !isPartOfMove(outputFolderOf(it.from())))
             .flatMap(rename -> eachFile(rename, this::renamesForInput));
     return Stream.concat(ofInputs, move.renames().stream().flatMap(this::renamesForPendingMoves))
-        .filter(it -> !it.from().equals(it.to()) && move.target(it.from()).isEmpty())
+        .filter(it -> !it.from().equals(it.to()) && move.newNameOf(it.from()).isEmpty())
         .gather(Gatherers.windowFixed(OutputRelocation.BATCH_OUTPUTS))
         .map(renames -> new Move(owner, renames, false, true, Optional.empty()));
   }
 
-  private boolean goesAlong(Optional<KeyScope> folder) {
-    return folder.flatMap(move::target).isPresent();
+  private boolean isPartOfMove(Optional<KeyScope> folder) {
+    return folder.flatMap(move::newNameOf).isPresent();
   }
 
   /// Returns the output folder for an input folder, unless it would contain all of the rule's
   /// outputs.
-  private Optional<KeyScope> folderOf(KeyScope folder) {
+  private Optional<KeyScope> outputFolderOf(KeyScope folder) {
     return folder.folder() && !folder.covers(scope.input()) && scope.mayRead(folder)
         ? inOutputFolder(folder.path().substring(scope.input().path().length()))
         : outputFolderForFormerInputs(folder);
@@ -133,21 +135,22 @@ final class OutputMoves {
 
   /// Returns the rename of a whole output folder, if that is safe. The caller needs no permission
   /// on the outputs, so the folder must contain only job outputs of the files being moved.
-  private Optional<Renamed> wholeFolder(Renamed rename) {
-    return folderOf(rename.from())
+  private Optional<Renamed> outputFolderRename(Renamed rename) {
+    return outputFolderOf(rename.from())
         .filter(from -> !versions.isVacant(from))
-        .flatMap(from -> folderOf(rename.to()).map(to -> new Renamed(from, to)))
+        .flatMap(from -> outputFolderOf(rename.to()).map(to -> new Renamed(from, to)))
         .filter(it -> versions.isVacant(it.to()) && !it.from().covers(it.to()))
         .filter(it ->
             lookUp(
                     stored(it.from(), true),
-                    file -> inputOf(file).filter(ref -> isIn(rename.from(), ref)).isPresent())
+                    file ->
+                        inputOf(file).filter(ref -> containsInput(rename.from(), ref)).isPresent())
                 .allMatch(Boolean::booleanValue));
   }
 
-  private boolean isIn(KeyScope folder, ObjectRef input) {
-    ObjectRef present = MoveRecord.present(parts.catalog()::query, input);
-    return folder.covers(KeyScope.of(present.bucket(), present.key()));
+  private boolean containsInput(KeyScope folder, ObjectRef input) {
+    ObjectRef currentRef = MoveRecord.present(parts.catalog()::query, input);
+    return folder.covers(KeyScope.of(currentRef.bucket(), currentRef.key()));
   }
 
   private Stream<Listed> stored(KeyScope place, boolean allVersions) {
@@ -198,11 +201,11 @@ final class OutputMoves {
 
   private Stream<Renamed> renamesForFormerInput(Renamed file) {
     if (ownership.isInput(file.from())
-        || (move.skips() && versions.current(file.to()).findAny().isPresent())) {
+        || (move.skips() && versions.currentVersions(file.to()).findAny().isPresent())) {
       return Stream.empty();
     }
     // Versions below a delete marker may belong to another file.
-    Set<VersionId> own =
+    Set<VersionId> versionsOfFile =
         versions
             .list(file.from(), true, Optional.empty())
             .takeWhile(it -> !it.deleteMarker())
@@ -211,24 +214,25 @@ final class OutputMoves {
     return outputVersions(file.from()).stream()
         .flatMap(version ->
             outputRename(file, version)
-                .flatMap(it -> find(it, version.map(Set::of).orElse(own)))
+                .flatMap(it -> find(it, version.map(Set::of).orElse(versionsOfFile)))
                 .stream());
   }
 
-  /// Finds the output that was produced from one of `inputs`, and returns its rename. `places`
-  /// holds the output's default old and new locations. The output may be at a numbered variant of
-  /// the old location, and gets a numbered variant of the new one if that is taken.
-  private Optional<Renamed> find(Renamed places, Set<VersionId> inputs) {
-    return numbered(places.from())
-        .takeWhile(place -> place.equals(places.from()) || !versions.isVacant(place))
+  /// Finds the output that was produced from one of `inputs`, and returns its rename.
+  /// `defaultLocations` holds the output's default old and new locations. The output may be at a
+  /// numbered variant of the old location, and gets a numbered variant of the new one if that is
+  /// taken.
+  private Optional<Renamed> find(Renamed defaultLocations, Set<VersionId> inputs) {
+    return numbered(defaultLocations.from())
+        .takeWhile(place -> place.equals(defaultLocations.from()) || !versions.isVacant(place))
         .filter(place ->
             stored(place, false)
                 .flatMap(file -> inputOf(file).flatMap(ObjectRef::version).stream())
                 .anyMatch(inputs::contains))
         .findFirst()
-        .filter(from -> !from.equals(places.to()))
+        .filter(from -> !from.equals(defaultLocations.to()))
         .flatMap(from ->
-            numbered(places.to())
+            numbered(defaultLocations.to())
                 .filter(versions::isVacant)
                 .findFirst()
                 .map(to -> new Renamed(from, to)));
@@ -261,7 +265,7 @@ final class OutputMoves {
   private KeyScope outputLocation(KeyScope file, Optional<VersionId> version) {
     var key = new ObjectKey(file.path());
     String name =
-        ownership.nameOf(
+        ownership.outputPathAfterMove(
             file.bucket(), version.map(id -> TrackedFile.of(key, id)).orElse(TrackedFile.of(key)));
     return emptyOnPermanentError(() -> ownership.outputLocation(name))
         .orElseGet(() -> new KeyScope(scope.output().bucket(), scope.output().path() + name));

@@ -28,7 +28,7 @@ record OutputNames(
   /// Returns the path of a file's output, which may be a folder. If the rule has no `program`, the
   /// path comes from the file's record, and is an empty string until the rule has first examined
   /// the file.
-  String of(TrackedFile file) {
+  String outputPathOf(TrackedFile file) {
     return program.map(it -> EachNames.output(it, scope.path(file.key()))).orElse(file.output());
   }
 
@@ -37,7 +37,7 @@ record OutputNames(
   Stream<TrackedFile> inputsOf(String output) {
     return trackedFiles
         .filesNamed(scope.input().path() + stem(output))
-        .filter(file -> of(file).equals(output));
+        .filter(file -> outputPathOf(file).equals(output));
   }
 
   /// The part of an output's path that it shares with its input.

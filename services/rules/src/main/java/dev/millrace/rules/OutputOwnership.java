@@ -64,7 +64,7 @@ final class OutputOwnership {
     if (known == null) {
       known =
           parts
-              .neighbours(rule)
+              .rulesSharingOutput(rule)
               .map(other -> new OutputNames(other, parts.trackedFiles(other)))
               .toList();
       neighbours = known;
@@ -72,7 +72,7 @@ final class OutputOwnership {
     return known;
   }
 
-  boolean areFolders() {
+  boolean outputsAreFolders() {
     Boolean known = outputsAreFolders;
     if (known == null) {
       known = action.writesFolders();
@@ -84,7 +84,7 @@ final class OutputOwnership {
   /// Returns the full location of an output, given its path relative to the output folder.
   KeyScope outputLocation(String output) {
     return new KeyScope(
-        scope.output().bucket(), scope.output().path() + output + (areFolders() ? "/" : ""));
+        scope.output().bucket(), scope.output().path() + output + (outputsAreFolders() ? "/" : ""));
   }
 
   boolean isInput(KeyScope file) {
@@ -93,7 +93,7 @@ final class OutputOwnership {
 
   /// Returns the output path for a file that was moved to its current name, either inside or
   /// outside the rule's scope.
-  String nameOf(BucketName bucket, TrackedFile file) {
+  String outputPathAfterMove(BucketName bucket, TrackedFile file) {
     if (isInput(KeyScope.of(bucket, file.input()))) {
       return action.outputName(file.key());
     }
@@ -115,20 +115,22 @@ final class OutputOwnership {
   }
 
   /// Returns whether the output that the ledger records for a file still exists.
-  boolean exists(TrackedFile file) {
-    return samples(file).stream().anyMatch(it -> it.stored().producer().equals(file.producer()));
+  boolean outputExists(TrackedFile file) {
+    return oneOutputPerWriter(file).stream()
+        .anyMatch(it -> it.stored().producer().equals(file.producer()));
   }
 
   /// Returns the file with the input version and producing job taken from its output, if the output
   /// was produced from this file.
   TrackedFile withSource(TrackedFile file) {
-    return samples(file).stream()
+    return oneOutputPerWriter(file).stream()
         .flatMap(output ->
             source(output)
                 .map(OutputSource::input)
                 .filter(input ->
                     input.bucket().equals(scope.bucket()) && input.key().equals(file.input()))
-                .map(input -> file.seen(input.version(), output.stored().producer()))
+                .map(input ->
+                    file.withVersionAndProducer(input.version(), output.stored().producer()))
                 .stream())
         .findFirst()
         .orElse(file);
@@ -146,14 +148,15 @@ final class OutputOwnership {
   /// with the job that produced the existing output. If the path belongs to another input, another
   /// rule or a user's file, returns the record marked as failed.
   TrackedFile claim(TrackedFile file) {
-    List<StoredVersion> present = samples(file);
-    Optional<String> rival = competingProducer(file, present);
+    List<StoredVersion> existingOutputs = oneOutputPerWriter(file);
+    Optional<String> rival = competingProducer(file, existingOutputs);
     if (rival.isPresent()) {
       return refused(file, rival.get());
     }
-    List<StoredVersion> own = present.stream().filter(it -> isOwn(it, file)).toList();
-    return present.stream()
-        .filter(it -> !own.contains(it) && (own.isEmpty() || wouldBeReplaced(it)))
+    List<StoredVersion> ownedOutputs =
+        existingOutputs.stream().filter(it -> belongsToInput(it, file)).toList();
+    return existingOutputs.stream()
+        .filter(it -> !ownedOutputs.contains(it) && (ownedOutputs.isEmpty() || wouldBeReplaced(it)))
         .findFirst()
         .map(other ->
             file.queued(0)
@@ -161,9 +164,9 @@ final class OutputOwnership {
                     "its output would replace %s, which this rule did not produce from this input: move or delete that file"
                         .formatted(other.key())))
         .orElseGet(() ->
-            file.seen(
+            file.withVersionAndProducer(
                 file.version(),
-                own.stream()
+                ownedOutputs.stream()
                     .flatMap(it -> it.stored().producer().stream())
                     .max(Comparator.naturalOrder())));
   }
@@ -175,7 +178,12 @@ final class OutputOwnership {
 
   private TrackedFile refused(TrackedFile file, String why) {
     return file.queued(0)
-        .failed("its output " + scope.output().path() + names.of(file) + " belongs to " + why);
+        .failed(
+            "its output "
+                + scope.output().path()
+                + names.outputPathOf(file)
+                + " belongs to "
+                + why);
   }
 
   private static String belongsTo(TrackedFile winner) {
@@ -183,14 +191,15 @@ final class OutputOwnership {
   }
 
   /// Describes another input or rule that has produced this output or is producing it.
-  private Optional<String> competingProducer(TrackedFile file, List<StoredVersion> present) {
+  private Optional<String> competingProducer(
+      TrackedFile file, List<StoredVersion> existingOutputs) {
     Predicate<TrackedFile> ownsOutput =
         other ->
             other.inJob()
                 || (other.producer().isPresent()
-                    && present.stream()
+                    && existingOutputs.stream()
                         .anyMatch(it -> it.stored().producer().equals(other.producer())));
-    String output = names.of(file);
+    String output = names.outputPathOf(file);
     String key = scope.output().path() + output;
     return Stream.concat(
             names
@@ -213,7 +222,7 @@ final class OutputOwnership {
   /// Otherwise it does if a job produced it from this input, or from a deleted input with the same
   /// name, even if the input and the output have been moved since. This lets a new rule take over
   /// the outputs of `run --each` or of an old rule.
-  private boolean isOwn(StoredVersion output, TrackedFile file) {
+  private boolean belongsToInput(StoredVersion output, TrackedFile file) {
     if (Stream.of(file.producer(), file.job())
         .anyMatch(job -> job.isPresent() && job.equals(output.stored().producer()))) {
       return true;
@@ -254,7 +263,7 @@ final class OutputOwnership {
 
   /// Returns a sample of the files at an input's output location: one for each job or other writer
   /// that has stored files there.
-  private List<StoredVersion> samples(TrackedFile file) {
+  private List<StoredVersion> oneOutputPerWriter(TrackedFile file) {
     Set<Id128> writers = new HashSet<>();
     return files(file)
         .filter(it -> writers.add(JobVersions.family(it.version())))
@@ -263,14 +272,14 @@ final class OutputOwnership {
   }
 
   private Stream<Listed> files(TrackedFile file) {
-    String output = names.of(file);
+    String output = names.outputPathOf(file);
     if (output.isEmpty()) {
       return Stream.empty();
     }
     KeyScope place = outputLocation(output);
     return parts
         .versions()
-        .current(place)
+        .currentVersions(place)
         .filter(it -> !it.folderMarker())
         .filter(it -> action.mayWrite(it.key().value().substring(place.path().length())));
   }

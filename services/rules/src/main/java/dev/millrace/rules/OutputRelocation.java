@@ -59,7 +59,7 @@ final class OutputRelocation {
   /// Handles, in order, each of the given files that has been moved.
   ///
   /// @return whether any had been moved
-  boolean follow(List<TrackedFile> files) {
+  boolean followMoves(List<TrackedFile> files) {
     List<Moved> all =
         RuleParts.lookUpConcurrently(files, this::detectMove).stream()
             .flatMap(Optional::stream)
@@ -117,8 +117,9 @@ final class OutputRelocation {
     // If the old name isn't an input, the rule's whole folder was moved, and the relative paths are
     // unchanged.
     boolean tracked = action.isInput(file.input());
-    String output = tracked ? ownership.nameOf(moved.to().bucket(), successor) : file.output();
-    boolean inPlace =
+    String output =
+        tracked ? ownership.outputPathAfterMove(moved.to().bucket(), successor) : file.output();
+    boolean outputHasExpectedName =
         !tracked || file.producer().isEmpty() || moveOutput(file, output, staysInput(moved));
     keys.addAll(List.of(file.key(), successor.key()));
     transitions.add(
@@ -128,15 +129,15 @@ final class OutputRelocation {
                 ? Optional.of(TrackedFile.of(file.key()))
                 : Optional.empty()));
     if (staysInput(moved)) {
-      Optional<TrackedFile> known = trackedFiles.file(successor.key());
+      Optional<TrackedFile> existingRecord = trackedFiles.file(successor.key());
       TrackedFile next =
-          inPlace && file.producer().isPresent()
+          outputHasExpectedName && file.producer().isPresent()
               ? successor
-                  .seen(file.version(), file.producer())
-                  .planned(List.of(), action instanceof AnalysisAction ? output : "")
+                  .withVersionAndProducer(file.version(), file.producer())
+                  .withPlan(List.of(), action instanceof AnalysisAction ? output : "")
               : successor;
-      if (known.filter(it -> it.inJob() || it.producer().isPresent()).isEmpty()) {
-        transitions.add(new TrackedFileStore.Transition(known, Optional.of(next)));
+      if (existingRecord.filter(it -> it.inJob() || it.producer().isPresent()).isEmpty()) {
+        transitions.add(new TrackedFileStore.Transition(existingRecord, Optional.of(next)));
       }
     }
   }
@@ -145,7 +146,7 @@ final class OutputRelocation {
   ///
   /// @return whether the output gets the requested name
   private boolean moveOutput(TrackedFile file, String output, boolean stillAnInput) {
-    KeyScope from = ownership.outputLocation(ownership.names().of(file));
+    KeyScope from = ownership.outputLocation(ownership.names().outputPathOf(file));
     try {
       KeyScope destination = ownership.outputLocation(output);
       if (from.equals(destination) && stillAnInput) {
@@ -154,7 +155,7 @@ final class OutputRelocation {
       if (renames.stream().anyMatch(it -> touches(it, from) || touches(it, destination))) {
         flush();
       }
-      if (!ownership.exists(file)) {
+      if (!ownership.outputExists(file)) {
         return true;
       }
       KeyScope to = destination;

@@ -105,7 +105,7 @@ final class OutputSources {
   private Optional<Producer> read(JobId id) {
     return parts
         .versions()
-        .computedBy(id)
+        .specOfOriginalJob(id)
         .filter(spec -> !spec.inputs().isEmpty())
         .map(spec ->
             new Producer(
@@ -139,6 +139,6 @@ final class OutputSources {
 
   private Optional<KeyScope> existing(ObjectRef ref) {
     return Optional.of(KeyScope.of(ref.bucket(), ref.key()))
-        .filter(name -> parts.versions().current(name).findAny().isPresent());
+        .filter(name -> parts.versions().currentVersions(name).findAny().isPresent());
   }
 }

@@ -20,7 +20,7 @@ record ProgramVersions(RuleParts parts) {
 
   /// Returns the program digest that a new job of this rule would record in its provenance, or
   /// empty if the rule runs another kind of program.
-  Optional<Sha256> digest(StoredRule rule) {
+  Optional<Sha256> currentDigest(StoredRule rule) {
     if (rule.job().isPresent() && !rule.isQuery()) {
       return Optional.empty();
     }
@@ -35,7 +35,7 @@ record ProgramVersions(RuleParts parts) {
 
   /// Whether an output was computed by another version of the rule's program, or by an unknown one.
   boolean isOutdated(StoredRule rule, Optional<JobId> producer) {
-    Optional<Sha256> current = digest(rule);
+    Optional<Sha256> current = currentDigest(rule);
     return current.isPresent()
         && !current.equals(
             producer
@@ -48,6 +48,6 @@ record ProgramVersions(RuleParts parts) {
   /// Returns whether the upgrade is finished. Until then, nodes may run different versions of a
   /// program.
   boolean isUpgradeFinished() {
-    return parts.records().inForce(FeatureFormat.newest());
+    return parts.records().isFormatEnabled(FeatureFormat.newest());
   }
 }

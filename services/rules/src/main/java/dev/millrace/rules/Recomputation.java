@@ -42,7 +42,7 @@ record Recomputation(
 
   private Optional<String> newDigest() {
     var versions = new ProgramVersions(parts);
-    Optional<String> digest = versions.digest(rule).map(Sha256::toString);
+    Optional<String> digest = versions.currentDigest(rule).map(Sha256::toString);
     boolean changed = digest.isPresent() && !digest.equals(trackedFiles.progress().programDigest());
     return changed && versions.isUpgradeFinished() ? digest : Optional.empty();
   }
@@ -96,7 +96,7 @@ record Recomputation(
       after = file.key().value();
       if (new ProgramVersions(parts)
           .isOutdated(rule, file.inJob() ? file.job() : file.producer().or(file::job))) {
-        outdated.add(new TrackedFileStore.Transition(file, file.changed()));
+        outdated.add(new TrackedFileStore.Transition(file, file.afterChange()));
       }
     }
     trackedFiles.apply(outdated);

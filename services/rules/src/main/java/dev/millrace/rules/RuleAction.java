@@ -44,7 +44,7 @@ sealed interface RuleAction permits AnalysisAction, EachAction, SummaryAction {
   /// Returns a value that identifies the versions of the stored code on which all outputs depend,
   /// or empty if the outputs needn't follow changes to that code. The rule rechecks all its files
   /// when this value changes.
-  default Optional<String> software() {
+  default Optional<String> codeVersions() {
     return Optional.empty();
   }
 

@@ -40,7 +40,7 @@ public final class RuleAdmin {
 
   /// A single record that acts as an optimistic lock. It is rewritten whenever a rule is added or
   /// edited, so that two concurrent changes can't create a cycle between rules.
-  static final Kind<Addition> ADDITION =
+  static final Kind<Addition> DEFINITIONS_LOCK =
       new Kind<>("rule-addition", Addition.class, Kind.Access.NONE);
 
   private final RuleParts parts;
@@ -104,12 +104,12 @@ public final class RuleAdmin {
         definitions.validatedRule(parts.ids().timeOrdered().toString(), caller, definition, false);
     return views.status(
         Records.retrying(() -> {
-          List<RecordChange> changes = definitions.admission(rule);
+          List<RecordChange> changes = definitions.changesToAdmit(rule);
           Collections.addAll(
               changes,
               StoredRule.KIND.create(rule.name(), rule),
               RuleProgress.KIND.create(rule.id(), RuleProgress.NEW),
-              audit.entry(caller, "add-rule", rule.summary()));
+              audit.entryAsChange(caller, "add-rule", rule.auditDescription()));
           records.change(changes);
           return rule;
         }));
@@ -132,13 +132,14 @@ public final class RuleAdmin {
                   change
                       .owner()
                       .map(name -> newOwner(caller, name))
-                      .orElseGet(() -> parts.account(before));
+                      .orElseGet(() -> parts.ownerWithoutChecks(before));
               StoredRule after =
                   definitions.validatedRule(before.id(), owner, definition, before.paused());
               definitions.replace(
                   row,
                   after,
-                  audit.entry(caller, "edit-rule", after.summary() + " as " + owner.name()));
+                  audit.entryAsChange(
+                      caller, "edit-rule", after.auditDescription() + " as " + owner.name()));
               return after;
             }));
   }
@@ -164,7 +165,7 @@ public final class RuleAdmin {
   }
 
   private RuleList list(Caller caller, RuleFilter filter) {
-    List<RuleStatus> own = new ArrayList<>();
+    List<RuleStatus> managedRules = new ArrayList<>();
     List<OtherRule> others = new ArrayList<>();
     for (StoredRule rule : parts.rules().toList()) {
       KeyScope input = rule.scope().input();
@@ -179,13 +180,13 @@ public final class RuleAdmin {
                       : Stream.of(output).filter(it -> folder.equals(it.toString())).toList())
               .orElse(List.of(input, output));
       if (rule.isManagedBy(caller) && !folders.isEmpty()) {
-        own.add(views.status(rule));
+        managedRules.add(views.status(rule));
       } else if (folders.stream()
           .anyMatch(it -> parts.guard().may(caller, Right.READ, it.bucket(), it.path()))) {
         others.add(views.summary(rule));
       }
     }
-    return new RuleList(own, others);
+    return new RuleList(managedRules, others);
   }
 
   private RuleStatus change(
@@ -208,7 +209,7 @@ public final class RuleAdmin {
                       : progress,
                   List.of(
                       StoredRule.KIND.replace(row, changed),
-                      audit.entry(caller, action, name.name())));
+                      audit.entryAsChange(caller, action, name.name())));
               return changed;
             }));
   }
@@ -223,7 +224,7 @@ public final class RuleAdmin {
   /// The rule's own record is deleted last, so that an interrupted removal can be repeated.
   private void remove(Caller caller, RuleName name) {
     StoredRule rule = find(caller, name).value();
-    rule.buckets().forEach(bucket -> parts.feed(bucket).unsubscribe(rule.subscriber()));
+    rule.buckets().forEach(bucket -> parts.feed(bucket).unsubscribe(rule.feedSubscriberName()));
     var _ = change(caller, name, "remove-rule", same -> same, false);
     parts.cancelJobs(rule, _ -> true);
 

@@ -109,8 +109,9 @@ record RuleDefinitions(RuleParts parts) {
   /// committed first.
   ///
   /// @throws MillraceException if the rule conflicts with other rules
-  List<RecordChange> admission(StoredRule rule) {
-    long revision = parts.records().get(RuleAdmin.ADDITION, "").map(Row::revision).orElse(0L);
+  List<RecordChange> changesToAdmit(StoredRule rule) {
+    long revision =
+        parts.records().get(RuleAdmin.DEFINITIONS_LOCK, "").map(Row::revision).orElse(0L);
     checkAgainstOtherRules(
         rule.definition(),
         parts
@@ -120,8 +121,9 @@ record RuleDefinitions(RuleParts parts) {
             .toList());
     List<RecordChange> changes = new ArrayList<>();
     rule.buckets()
-        .forEach(bucket -> changes.addAll(parts.feed(bucket).subscription(rule.subscriber())));
-    changes.add(RuleAdmin.ADDITION.put("", new RuleAdmin.Addition()).expecting(revision));
+        .forEach(bucket ->
+            changes.addAll(parts.feed(bucket).changesToSubscribe(rule.feedSubscriberName())));
+    changes.add(RuleAdmin.DEFINITIONS_LOCK.put("", new RuleAdmin.Addition()).expecting(revision));
     return changes;
   }
 
@@ -134,8 +136,8 @@ record RuleDefinitions(RuleParts parts) {
             .filter(bucket -> !after.buckets().contains(bucket))
             .map(parts::feed)
             .toList();
-    List<RecordChange> changes = admission(after);
-    unusedFeeds.forEach(feed -> changes.add(feed.cancellation(before.subscriber())));
+    List<RecordChange> changes = changesToAdmit(after);
+    unusedFeeds.forEach(feed -> changes.add(feed.changeToUnsubscribe(before.feedSubscriberName())));
     Collections.addAll(changes, StoredRule.KIND.replace(row, after), auditEntry);
     TrackedFileStore trackedFiles = parts.trackedFiles(after);
     RuleProgress progress = trackedFiles.progress().withProblem(Optional.empty());
@@ -152,7 +154,7 @@ record RuleDefinitions(RuleParts parts) {
             : progress
                 .rescanning()
                 .withQuiet(Optional.empty())
-                .leavingResults(false)
+                .withSkippedResults(false)
                 .withSummaryOutdated(),
         changes);
     unusedFeeds.forEach(Feed::stopIfUnused);

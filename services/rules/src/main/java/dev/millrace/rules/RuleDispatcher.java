@@ -94,7 +94,7 @@ record RuleDispatcher(
   private TrackedFile setBack(TrackedFile file, int filesOfJob, ErrorMessage why) {
     if (filesOfJob == 1
         && Quota.refused(why).isPresent()
-        && parts.records().inForce(FeatureFormat.RELEASE_05)) {
+        && parts.records().isFormatEnabled(FeatureFormat.RELEASE_05)) {
       return file.waitingForQuota(parts.records().storable(why));
     }
     return filesOfJob == 1 && file.setbacks() + 1 >= MAX_SETBACKS
@@ -122,7 +122,7 @@ record RuleDispatcher(
   private TrackedFile withProducer(TrackedFile before, TrackedFile after) {
     return after.state() == TrackedFile.State.DONE || !action.isInput(after.input())
         ? after
-        : after.seen(after.version(), ownership.claim(before).producer());
+        : after.withVersionAndProducer(after.version(), ownership.claim(before).producer());
   }
 
   /// Marks a file as done and deletes leftover outputs. The balancer doesn't remove the files of an
@@ -131,7 +131,7 @@ record RuleDispatcher(
     TrackedFile claimed = ownership.claim(file.done());
     if (file.producer().isPresent()
         && !file.producer().equals(claimed.producer())
-        && ownership.areFolders()) {
+        && ownership.outputsAreFolders()) {
       ownership.delete(file, parts.engine().files());
     }
     return claimed;
@@ -140,7 +140,7 @@ record RuleDispatcher(
   /// Requeues the files whose results exceeded a quota but would now fit, and does the same for the
   /// summary. Returns a quota error that still applies, if there is one. Files with smaller results
   /// continue to be processed in the meantime.
-  Optional<ErrorMessage> resumeRefused() {
+  Optional<ErrorMessage> resumeAfterQuota() {
     List<TrackedFile> waiting =
         trackedFiles.progress().hasFilesWaitingForQuota()
             ? trackedFiles
@@ -148,22 +148,23 @@ record RuleDispatcher(
                 .filter(TrackedFile::isWaitingForQuota)
                 .toList()
             : List.of();
-    Optional<ErrorMessage> ofSummary =
+    Optional<ErrorMessage> summaryQuotaError =
         new SummaryWriter(parts, rule).quotaError(trackedFiles.progress());
-    if (waiting.isEmpty() && ofSummary.isEmpty()) {
+    if (waiting.isEmpty() && summaryQuotaError.isEmpty()) {
       return Optional.empty();
     }
-    StorageUse room = QuotaCheck.remainingQuota(parts.catalog(), rule.definition().outputBucket());
-    Predicate<ErrorMessage> fits = why -> Quota.refused(why).orElseThrow().fitsInto(room);
+    StorageUse remainingQuota =
+        QuotaCheck.remainingQuota(parts.catalog(), rule.definition().outputBucket());
+    Predicate<ErrorMessage> fits = why -> Quota.refused(why).orElseThrow().fitsInto(remainingQuota);
     trackedFiles.apply(
         waiting.stream()
             .filter(file -> fits.test(file.error()))
-            .map(file -> new TrackedFileStore.Transition(file, file.changed()))
+            .map(file -> new TrackedFileStore.Transition(file, file.afterChange()))
             .toList());
-    if (ofSummary.filter(fits).isPresent()) {
+    if (summaryQuotaError.filter(fits).isPresent()) {
       trackedFiles.commit(trackedFiles.progress().withSummaryOutdated());
     }
-    return Stream.concat(waiting.stream().map(TrackedFile::error), ofSummary.stream())
+    return Stream.concat(waiting.stream().map(TrackedFile::error), summaryQuotaError.stream())
         .filter(fits.negate())
         .findFirst();
   }
@@ -188,12 +189,12 @@ record RuleDispatcher(
       }
       // Called only for its failure: if the program no longer exists, the rule is blocked here,
       // instead of its files failing later.
-      var _ = ownership.areFolders();
+      var _ = ownership.outputsAreFolders();
       List<Plan> plans = new RulePlanner(parts, rule, trackedFiles, action, ownership).plan(next);
       List<TrackedFile> moved =
           plans.stream().filter(plan -> plan.finding() == Finding.MOVED).map(Plan::queued).toList();
       if (!moved.isEmpty()) {
-        var _ = new OutputRelocation(parts, action, ownership, owner).follow(moved);
+        var _ = new OutputRelocation(parts, action, ownership, owner).followMoves(moved);
         continue;
       }
       recordQuietPeriods(plans);
@@ -235,7 +236,7 @@ record RuleDispatcher(
                             .flatMap(
                                 plan -> plan.planned().flatMap(TrackedFile::quietMillis).stream()))
                     .min(Long::compare))
-            .leavingResults(
+            .withSkippedResults(
                 before.leavesResults()
                     || plans.stream().anyMatch(plan -> plan.finding() == Finding.RESULT));
     if (!after.equals(before)) {
@@ -249,7 +250,7 @@ record RuleDispatcher(
       trackedFiles
           .files(TrackedFile.State.INCOMPLETE)
           .filter(file -> file.quietMillis().filter(end -> end <= now).isPresent())
-          .map(file -> new TrackedFileStore.Transition(file, file.changed()))
+          .map(file -> new TrackedFileStore.Transition(file, file.afterChange()))
           .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
           .forEach(trackedFiles::apply);
       trackedFiles.commit(
@@ -273,7 +274,7 @@ record RuleDispatcher(
             .filter(action::isInput)
             .distinct()
             .flatMap(key -> trackedFiles.file(key).stream())
-            .map(file -> new TrackedFileStore.Transition(file, file.changed()))
+            .map(file -> new TrackedFileStore.Transition(file, file.afterChange()))
             .toList());
   }
 
@@ -291,7 +292,7 @@ record RuleDispatcher(
   }
 
   private void start(List<Plan> plans) {
-    QuotaCheck.requireRoom(
+    QuotaCheck.requireWithinQuota(
         parts.catalog(), rule.definition().outputBucket(), () -> StorageUse.ofVersions(1, 1));
     var job = new JobId(parts.ids().timeOrdered());
     trackedFiles.commit(trackedFiles.progress().with(new RuleProgress.Batch(job, false)));
@@ -325,7 +326,7 @@ record RuleDispatcher(
   /// later.
   static boolean isTransient(MillraceException failure) {
     ErrorCode.Kind kind = failure.code().kind();
-    return Catalog.inDoubt(failure)
+    return Catalog.mayHaveExecuted(failure)
         || (kind != ErrorCode.Kind.USER && kind != ErrorCode.Kind.CORRUPT);
   }
 }

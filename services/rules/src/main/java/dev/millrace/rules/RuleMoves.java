@@ -54,14 +54,15 @@ public final class RuleMoves implements MoveParticipant {
       }
       if (rule.job().stream()
           .flatMap(job -> job.program().settings().with().stream())
-          .anyMatch(files -> move.target(new KeyScope(files.bucket(), files.path())).isPresent())) {
+          .anyMatch(
+              files -> move.newNameOf(new KeyScope(files.bucket(), files.path())).isPresent())) {
         effects.add(
             effect(
                 Outcome.STAYS, rule, "will be blocked, because it reads these files with --with"));
       }
       if (rule.job().stream()
           .flatMap(job -> job.program().settings().environmentArchive().stream())
-          .anyMatch(it -> move.target(KeyScope.of(it.bucket(), it.key())).isPresent())) {
+          .anyMatch(it -> move.newNameOf(KeyScope.of(it.bucket(), it.key())).isPresent())) {
         effects.add(
             effect(Outcome.STAYS, rule, "will be blocked, because this is its environment"));
       }
@@ -71,7 +72,7 @@ public final class RuleMoves implements MoveParticipant {
           .flatMap(json -> TemplateScript.of(BuiltIn.fromNameOrJson(json)))
           .stream()
           .flatMap(script -> script.files().stream())
-          .anyMatch(it -> move.target(KeyScope.of(it.bucket(), it.key())).isPresent())) {
+          .anyMatch(it -> move.newNameOf(KeyScope.of(it.bucket(), it.key())).isPresent())) {
         effects.add(
             effect(
                 Outcome.STAYS,
@@ -101,7 +102,7 @@ public final class RuleMoves implements MoveParticipant {
               Outcome.FOLLOWS,
               rule,
               Text.printable("will also move its results within " + scope.output() + rest)));
-      long waiting = results.unprocessed();
+      long waiting = results.countUnprocessedInputsMovedOut();
       if (waiting > 0) {
         effects.add(
             effect(
@@ -111,16 +112,19 @@ public final class RuleMoves implements MoveParticipant {
                     .formatted(waiting)));
       }
     }
-    long left = results.leftBehind();
-    if (left > 0) {
+    long resultsLeftBehind = results.countOutputsLeftBehind();
+    if (resultsLeftBehind > 0) {
       effects.add(
-          effect(Outcome.STAYS, rule, "leaves " + left + " of its results under the old names"));
+          effect(
+              Outcome.STAYS,
+              rule,
+              "leaves " + resultsLeftBehind + " of its results under the old names"));
     }
     return effects;
   }
 
   @Override
-  public Stream<Renamed> derived(Move move) {
+  public Stream<Renamed> derivedRenames(Move move) {
     return parts
         .rules()
         .filter(rule -> !isMoved(move, rule) && hasResults(rule))
@@ -128,29 +132,30 @@ public final class RuleMoves implements MoveParticipant {
   }
 
   @Override
-  public Stream<Move> consequences(Move move) {
+  public Stream<Move> triggeredMoves(Move move) {
     return parts
         .rules()
         .filter(rule ->
-            move.target(rule.scope().input()).isEmpty() || blockingReason(move, rule).isPresent())
+            move.newNameOf(rule.scope().input()).isEmpty()
+                || blockingReason(move, rule).isPresent())
         .filter(this::hasResults)
         .flatMap(rule -> new OutputMoves(parts, rule, move).laterMoves());
   }
 
   /// Whether the rule has outputs that can follow their inputs.
   private boolean hasResults(StoredRule rule) {
-    return parts.records().inForce(FeatureFormat.MOVES)
+    return parts.records().isFormatEnabled(FeatureFormat.MOVES)
         && parts.records().get(RuleProgress.KIND, rule.id()).isPresent()
-        && hasItsBuckets(rule);
+        && bucketsAreUnchanged(rule);
   }
 
-  private boolean hasItsBuckets(StoredRule rule) {
+  private boolean bucketsAreUnchanged(StoredRule rule) {
     return UncheckedVersionLookup.unlessMissing(() -> parts.bucketIds(rule.definition()))
         .equals(Optional.of(rule.bucketIds()));
   }
 
   private static boolean isMoved(Move move, StoredRule rule) {
-    return folders(rule.scope()).anyMatch(folder -> move.target(folder).isPresent());
+    return folders(rule.scope()).anyMatch(folder -> move.newNameOf(folder).isPresent());
   }
 
   private static Stream<KeyScope> folders(RuleScope scope) {
@@ -160,8 +165,8 @@ public final class RuleMoves implements MoveParticipant {
   private static RuleDefinition moved(Move move, StoredRule rule) {
     RuleDefinition old = rule.definition();
     RuleScope scope = rule.scope();
-    KeyScope input = move.target(scope.input()).orElse(scope.input());
-    KeyScope output = move.target(scope.output()).orElse(scope.output());
+    KeyScope input = move.newNameOf(scope.input()).orElse(scope.input());
+    KeyScope output = move.newNameOf(scope.output()).orElse(scope.output());
     return new RuleDefinition(
         old.name(),
         input.bucket(),
@@ -180,12 +185,12 @@ public final class RuleMoves implements MoveParticipant {
   /// bucket.
   private Optional<String> blockingReason(Move move, StoredRule rule) {
     RuleScope scope = rule.scope();
-    if (!parts.records().inForce(FeatureFormat.MOVES)) {
+    if (!parts.records().isFormatEnabled(FeatureFormat.MOVES)) {
       return Optional.of("the cluster’s upgrade is not finished");
     }
-    for (KeyScope from : folders(scope).filter(it -> move.target(it).isPresent()).toList()) {
-      KeyScope to = move.target(from).orElseThrow();
-      if (parts.versions().current(to).anyMatch(file -> !file.folderMarker())) {
+    for (KeyScope from : folders(scope).filter(it -> move.newNameOf(it).isPresent()).toList()) {
+      KeyScope to = move.newNameOf(from).orElseThrow();
+      if (parts.versions().currentVersions(to).anyMatch(file -> !file.folderMarker())) {
         return Optional.of("the new folder has other files");
       }
       if (from.equals(scope.input()) ? KeyPattern.isIn(to.path()) : to.path().isEmpty()) {
@@ -197,7 +202,7 @@ public final class RuleMoves implements MoveParticipant {
         return Optional.of("only its owner or an administrator can move it there");
       }
     }
-    if (!hasItsBuckets(rule)) {
+    if (!bucketsAreUnchanged(rule)) {
       return Optional.of("one of its buckets was deleted");
     }
     RuleDefinition next = moved(move, rule);
@@ -225,13 +230,13 @@ public final class RuleMoves implements MoveParticipant {
   }
 
   private boolean keepsPermission(Move move, Caller owner, Right right, KeyScope folder) {
-    return move.target(folder).stream()
+    return move.newNameOf(folder).stream()
             .allMatch(to -> parts.guard().may(owner, right, to.bucket(), to.path()))
         || (!move.leaveRights()
             && owner.grants().stream()
                 .filter(grant -> grant.allows(right, folder.bucket(), folder.path()))
                 .anyMatch(grant ->
-                    move.target(new KeyScope(folder.bucket(), grant.prefix())).isPresent()));
+                    move.newNameOf(new KeyScope(folder.bucket(), grant.prefix())).isPresent()));
   }
 
   private static Effect effect(Outcome outcome, StoredRule rule, String what) {
@@ -265,8 +270,9 @@ public final class RuleMoves implements MoveParticipant {
         rule,
         job ->
             names.trackedFiles().files(job).stream()
-                .filter(file -> move.target(KeyScope.of(scope.bucket(), file.input())).isPresent())
-                .map(file -> scope.output() + names.of(file))
+                .filter(
+                    file -> move.newNameOf(KeyScope.of(scope.bucket(), file.input())).isPresent())
+                .map(file -> scope.output() + names.outputPathOf(file))
                 .anyMatch(output ->
                     move.sources().stream()
                         .anyMatch(it -> it.folder() && output.startsWith(it.toString()))));
@@ -284,7 +290,8 @@ public final class RuleMoves implements MoveParticipant {
       var after =
           new StoredRule(before.id(), before.owner(), next, parts.bucketIds(next), before.paused());
       new RuleDefinitions(parts)
-          .replace(it, after, audit.entry(move.caller(), "move-rule", after.summary()));
+          .replace(
+              it, after, audit.entryAsChange(move.caller(), "move-rule", after.auditDescription()));
       if (!after.scope().output().equals(before.scope().output())) {
         parts.cancelJobs(after, _ -> true); // They would write to the old name.
       }

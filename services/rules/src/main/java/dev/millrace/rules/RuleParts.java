@@ -86,7 +86,7 @@ public record RuleParts(
   /// Whether a move is under way in the folders of a rule.
   boolean isMoving(StoredRule rule) {
     RuleScope scope = rule.scope();
-    return Moves.pending(records()).stream()
+    return Moves.pendingRenames(records()).stream()
         .flatMap(rename -> Stream.of(rename.from(), rename.to()))
         .anyMatch(name ->
             Stream.of(scope.input(), scope.output())
@@ -106,7 +106,7 @@ public record RuleParts(
   }
 
   /// Returns the other rules whose output names could collide with this rule's.
-  Stream<StoredRule> neighbours(StoredRule rule) {
+  Stream<StoredRule> rulesSharingOutput(StoredRule rule) {
     RuleScope scope = rule.scope();
     return rules()
         .filter(other -> !other.id().equals(rule.id()) && scope.sharesOutput(other.scope()));
@@ -135,7 +135,7 @@ public record RuleParts(
   ///
   /// @throws MillraceException of kind `USER` if the rule must not run
   Caller owner(StoredRule rule) {
-    Caller owner = account(rule);
+    Caller owner = ownerWithoutChecks(rule);
 
     if (!bucketIds(rule.definition()).equals(rule.bucketIds())) {
       throw denied(
@@ -147,7 +147,7 @@ public record RuleParts(
   }
 
   /// Returns a rule's owner, without checking the owner's permissions.
-  Caller account(StoredRule rule) {
+  Caller ownerWithoutChecks(StoredRule rule) {
     return accounts
         .apply(rule.owner().id())
         .orElseThrow(() ->

@@ -60,7 +60,7 @@ record RulePlanner(
 
   /// Plans several files. If several need the same output path, the first one gets it.
   List<Plan> plan(List<TrackedFile> files) {
-    Map<String, TrackedFile> writers = new HashMap<>();
+    Map<String, TrackedFile> fileByOutputName = new HashMap<>();
     List<Plan> plans = new ArrayList<>();
     Map<String, DeltaTables.State> deltaStates =
         rule.isQuery() && !rule.summarizes()
@@ -73,7 +73,8 @@ record RulePlanner(
       Optional<TrackedFile> refused = Optional.empty();
       if (plan.planned().isPresent() && plan.needsJob()) {
         TrackedFile file = plan.planned().get();
-        TrackedFile winner = writers.putIfAbsent(ownership.names().of(file), file);
+        TrackedFile winner =
+            fileByOutputName.putIfAbsent(ownership.names().outputPathOf(file), file);
         refused = winner == null ? Optional.empty() : Optional.of(ownership.refused(file, winner));
       }
       plans.add(new Plan(plan.queued(), refused.or(plan::planned), plan.finding()));
@@ -101,7 +102,7 @@ record RulePlanner(
                       "%s, so its output has outdated rows: delete %s, or run 'millrace rules edit %s --prune'"
                           .formatted(
                               state.reason(),
-                              scope().output() + ownership.names().of(file),
+                              scope().output() + ownership.names().outputPathOf(file),
                               rule.name())))
               : new Plan(file, Optional.empty(), Finding.DELETED);
     };
@@ -114,7 +115,7 @@ record RulePlanner(
             && trackedFiles.dependents(file.input()).findAny().isPresent())) {
       return new Plan(file, Optional.empty(), Finding.NO_INPUT);
     }
-    Optional<StoredVersion> found = parts.versions().find(file.in(scope().bucket()));
+    Optional<StoredVersion> found = parts.versions().find(file.inputRef(scope().bucket()));
     if (!found.map(StoredVersion::id).equals(file.version())
         && MovedInputName.of(parts, scope().bucket(), file).isPresent()) {
       return new Plan(file, Optional.empty(), Finding.MOVED);
@@ -159,13 +160,15 @@ record RulePlanner(
     long storedMillis =
         version.origin().map(ImportOrigin::importedMillis).orElse(version.createdMillis());
     TrackedFile file =
-        queued.seen(Optional.of(version.id()), queued.producer()).seenAt(Optional.of(storedMillis));
+        queued
+            .withVersionAndProducer(Optional.of(version.id()), queued.producer())
+            .seenAt(Optional.of(storedMillis));
     // A file that is still growing may not be readable, so don't look for its companions yet.
-    if (quietAt(version) > parts.clock().currentMillis()) {
-      return file.waitingUntil(quietAt(version));
+    if (quietEndMillis(version) > parts.clock().currentMillis()) {
+      return file.waitingUntil(quietEndMillis(version));
     }
     TrackedFile planned = action.plan(file, version);
-    if (!TrackedFileStore.fits(planned)) {
+    if (!TrackedFileStore.companionsFitInRecord(planned)) {
       return file.failed("its set has too many files for a rule: run its job manually");
     }
     if (planned.state() == TrackedFile.State.INCOMPLETE) {
@@ -177,7 +180,7 @@ record RulePlanner(
     long quiet =
         planned.companions().stream()
             .flatMap(key -> parts.versions().find(scope().current(key)).stream())
-            .mapToLong(this::quietAt)
+            .mapToLong(this::quietEndMillis)
             .max()
             .orElse(0);
     return quiet > parts.clock().currentMillis()
@@ -189,7 +192,7 @@ record RulePlanner(
     return Duration.ofSeconds(rule.options().quietSeconds()).toMillis();
   }
 
-  private long quietAt(StoredVersion version) {
+  private long quietEndMillis(StoredVersion version) {
     return quietMillis() == 0 ? 0 : version.createdMillis() + quietMillis();
   }
 
@@ -202,7 +205,7 @@ record RulePlanner(
             .list(KeyScope.of(version.bucket(), version.key()), true, Optional.empty())
             .takeWhile(newer -> !newer.version().equals(version.id()))
             .reduce((_, older) -> older)
-            .filter(next -> !next.deleteMarker() && next.createdMillis() < quietAt(version))
+            .filter(next -> !next.deleteMarker() && next.createdMillis() < quietEndMillis(version))
             .isPresent();
   }
 

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /// @param leavesResults whether the rule has skipped an analysis result that it found in its input
 ///   folder
 /// @param software the versions of the scripts and environments that the outputs depend on
-///   ([RuleAction#software]), at the start of the last scan
+///   ([RuleAction#codeVersions]), at the start of the last scan
 /// @param programDigest the version of the built-in program that the rule last saw
 /// @param recomputing present while outputs from an earlier program version may remain
 /// @param errorInfo the code and details of `problem`, stored from data format 13 on
@@ -71,7 +71,7 @@ record RuleProgress(
           .with(ErrorInfo.REASON, "outage");
 
   /// The key in `counts` for incomplete files that are waiting for quota, from format 11 on.
-  private static final String NO_ROOM = "NO_ROOM";
+  private static final String WAITING_FOR_QUOTA = "NO_ROOM";
 
   record Batch(JobId job, boolean submitted) {}
 
@@ -95,7 +95,7 @@ record RuleProgress(
   }
 
   boolean hasFilesWaitingForQuota() {
-    return counts.getOrDefault(NO_ROOM, 0L) > 0;
+    return counts.getOrDefault(WAITING_FOR_QUOTA, 0L) > 0;
   }
 
   RuleProgress plus(TrackedFile file, int countChange) {
@@ -103,7 +103,7 @@ record RuleProgress(
     Map<String, Long> next = new TreeMap<>(counts);
     next.merge(state.name(), (long) countChange, Long::sum);
     if (file.isWaitingForQuota()) {
-      next.merge(NO_ROOM, (long) countChange, Long::sum);
+      next.merge(WAITING_FOR_QUOTA, (long) countChange, Long::sum);
     }
     boolean outcome = state == TrackedFile.State.DONE || state == TrackedFile.State.FAILED;
     return edit(it -> {
@@ -146,7 +146,7 @@ record RuleProgress(
     return edit(it -> it.quietMillis = millis);
   }
 
-  RuleProgress leavingResults(boolean leaves) {
+  RuleProgress withSkippedResults(boolean leaves) {
     return edit(it -> it.leavesResults = leaves);
   }
 

@@ -36,7 +36,7 @@ public record RuleRecords(Records records) {
         TrackedFileStore.FILES,
         TrackedFileStore.BY_STATE,
         TrackedFileStore.BY_COMPANION,
-        RuleAdmin.ADDITION,
+        RuleAdmin.DEFINITIONS_LOCK,
         SummaryWriter.KIND);
   }
 
@@ -179,7 +179,9 @@ public record RuleRecords(Records records) {
                 .map(file ->
                     new TrackedFileStore.Transition(
                         Optional.of(file),
-                        erased.test(file.input()) ? Optional.empty() : Optional.of(file.changed())))
+                        erased.test(file.input())
+                            ? Optional.empty()
+                            : Optional.of(file.afterChange())))
                 .toList());
       });
     }

@@ -60,7 +60,7 @@ public final class RuleRunner {
     if (!rule.paused() && rule.summarizes()) {
       steps.put(
           "cohort of rule " + rule.name(),
-          () -> runUnlessErasingOrMoving(rule, new SummaryWriter(parts, rule)::run));
+          () -> runUnlessErasingOrMoving(rule, new SummaryWriter(parts, rule)::writeIfDue));
     }
     return steps;
   }
@@ -146,6 +146,6 @@ public final class RuleRunner {
     } else {
       dispatcher.dispatch();
     }
-    return dispatcher.resumeRefused();
+    return dispatcher.resumeAfterQuota();
   }
 }

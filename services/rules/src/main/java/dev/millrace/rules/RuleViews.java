@@ -41,7 +41,7 @@ record RuleViews(RuleParts parts) {
     try {
       RuleAction action = parts.action(rule, parts.owner(rule));
       isInput = action::isInput;
-      behind |= !action.software().equals(progress.software());
+      behind |= !action.codeVersions().equals(progress.software());
       behind |= new Recomputation(parts, rule, trackedFiles, action).isPending();
     } catch (MillraceException e) {
       if (e.code().kind() != ErrorCode.Kind.USER) {
@@ -51,7 +51,7 @@ record RuleViews(RuleParts parts) {
     }
     long unqueuedInputCount =
         unread.entries().stream().map(FeedEntry::key).filter(isInput).distinct().count();
-    if (StorePause.isOn(parts.catalog())) {
+    if (StorePause.isPaused(parts.catalog())) {
       problem =
           Optional.of(
               ErrorMessage.of(
@@ -70,7 +70,7 @@ record RuleViews(RuleParts parts) {
             || summaryWriter.isDue(progress)
             || behind
             || unqueuedInputCount > 0;
-    Optional<ErrorMessage> shown = problem.or(() -> summaryWriter.lastWritten().error());
+    Optional<ErrorMessage> displayedError = problem.or(() -> summaryWriter.lastWritten().error());
     return new RuleStatus(
         rule.name(),
         rule.owner().name(),
@@ -82,10 +82,10 @@ record RuleViews(RuleParts parts) {
         progress.count(State.RUNNING) + progress.count(State.OUTDATED),
         progress.count(State.DONE),
         progress.count(State.FAILED),
-        shown.map(ErrorMessage::text),
+        displayedError.map(ErrorMessage::text),
         note(progress, moving),
         quietEndMillis,
-        shown.flatMap(ErrorMessage::info));
+        displayedError.flatMap(ErrorMessage::info));
   }
 
   private static Optional<String> note(RuleProgress progress, boolean moving) {
@@ -112,7 +112,7 @@ record RuleViews(RuleParts parts) {
   private Feed.Batch unreadChanges(StoredRule rule, BucketName bucket) {
     Feed feed = parts.feed(bucket);
     return feed.read(
-        feed.cursor(rule.subscriber()).map(Row::value).orElse(0L), Limits.PAGE_ENTRIES);
+        feed.cursor(rule.feedSubscriberName()).map(Row::value).orElse(0L), Limits.PAGE_ENTRIES);
   }
 
   private boolean isBehind(StoredRule rule, BucketName bucket) {
@@ -139,8 +139,8 @@ record RuleViews(RuleParts parts) {
 
   static String describe(Program program) {
     return switch (program) {
-      case Program.Instruction mayListFiles ->
-          (mayListFiles.name() + " " + String.join(" ", mayListFiles.arguments())).strip();
+      case Program.Instruction instruction ->
+          (instruction.name() + " " + String.join(" ", instruction.arguments())).strip();
       case Program.Executable command -> command.command();
     };
   }

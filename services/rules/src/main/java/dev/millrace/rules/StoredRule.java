@@ -33,7 +33,7 @@ record StoredRule(
   }
 
   /// Describes the rule for the audit log.
-  String summary() {
+  String auditDescription() {
     return "%s from %s/%s to %s"
             .formatted(name(), definition.bucket(), definition.path(), scope().output())
         + options()
@@ -47,7 +47,7 @@ record StoredRule(
   }
 
   /// Returns the name under which the rule's cursor is stored in a change feed.
-  String subscriber() {
+  String feedSubscriberName() {
     return "rule-" + id;
   }
 

@@ -89,13 +89,13 @@ record SummaryAction(EachAction each) implements RuleAction {
   }
 
   @Override
-  public Optional<String> software() {
-    return each.software();
+  public Optional<String> codeVersions() {
+    return each.codeVersions();
   }
 
   @Override
   public TrackedFile plan(TrackedFile file, StoredVersion current) {
-    return file.planned(List.of(), "").done();
+    return file.withPlan(List.of(), "").done();
   }
 
   /// Does nothing. An unsubmitted job can only be left over from the rule's previous program, and
@@ -117,10 +117,12 @@ record SummaryAction(EachAction each) implements RuleAction {
         ObjectRef.current(
             scope.output().bucket(),
             new ObjectKey(scope.output().path() + rule.summaryName().orElseThrow()));
-    Optional<StoredVersion> present = each.parts().versions().find(output);
+    Optional<StoredVersion> existingSummary = each.parts().versions().find(output);
     Optional<JobSpec> producingJob =
-        present.flatMap(it -> it.stored().producer()).flatMap(each.parts().versions()::computedBy);
-    if (present.isPresent()
+        existingSummary
+            .flatMap(it -> it.stored().producer())
+            .flatMap(each.parts().versions()::specOfOriginalJob);
+    if (existingSummary.isPresent()
         && producingJob
             .flatMap(spec -> InputQuery.of(spec.program()))
             .filter(InputQuery::summary)
@@ -137,13 +139,13 @@ record SummaryAction(EachAction each) implements RuleAction {
             .map(file -> new ObjectRef(scope.bucket(), file.input(), file.version()))
             .toList();
     List<ObjectRef> inputs = files.size() < MAX_FILES ? withoutRemoved(files) : files;
-    if (inputs.isEmpty() && present.isPresent()) {
+    if (inputs.isEmpty() && existingSummary.isPresent()) {
       throw invalid("the rule has no files left: delete the summary, or store a file");
     }
     Program program = each.pattern().program();
     boolean outdated =
         new ProgramVersions(each.parts())
-            .isOutdated(rule, present.flatMap(it -> it.stored().producer()));
+            .isOutdated(rule, existingSummary.flatMap(it -> it.stored().producer()));
     if (!inputs.isEmpty()
         && producingJob
             .filter(it -> it.program().equals(program) && it.inputs().equals(inputs) && !outdated)

@@ -79,7 +79,7 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
   }
 
   /// Writes the summary files if they are out of date and the rule has no queued files.
-  void run() {
+  void writeIfDue() {
     TrackedFileStore trackedFiles = parts.trackedFiles(rule);
     RuleProgress progress = trackedFiles.progress();
     if (progress.busy() || progress.problem().isPresent() || !isDue(progress)) {
@@ -100,7 +100,7 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
         case EachAction _ -> {}
       }
     } catch (MillraceException e) {
-      if (e.code().kind() == ErrorCode.Kind.RETRYABLE || Catalog.inDoubt(e)) {
+      if (e.code().kind() == ErrorCode.Kind.RETRYABLE || Catalog.mayHaveExecuted(e)) {
         throw e;
       }
       String name = rule.summaryName().orElse(CohortTable.FILE);
@@ -138,7 +138,7 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
     // A file may have been erased in the meantime, so leave the summary to the next run.
     if (parts.trackedFiles(rule).progress().outcomes() == outcomes
         && !parts.erasing().getAsBoolean()) {
-      put(action.owner(), CohortTable.FILE, table.toCsv(), CohortTable::isTable);
+      put(action.owner(), CohortTable.FILE, table.toCsv(), CohortTable::isCohortTable);
       put(
           action.owner(),
           Report.FILE,
@@ -196,14 +196,14 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
   private void put(Caller owner, String name, byte[] content, Predicate<Source> replaceable) {
     KeyScope output = rule.scope().output();
     var key = new ObjectKey(output.path() + name);
-    Optional<StoredSource> present =
+    Optional<StoredSource> existing =
         unlessMissing(
             () -> StoredSource.of(parts.engine().files(), ObjectRef.current(output.bucket(), key)));
-    if (present.filter(replaceable.negate()).isPresent()) {
+    if (existing.filter(replaceable.negate()).isPresent()) {
       throw MillraceException.invalid(
           "the folder has another file named " + name + ": rename it, and retry the rule");
     }
-    if (present
+    if (existing
         .filter(file ->
             file.sizeBytes() == content.length
                 && Arrays.equals(file.bytes(0, content.length), content))

@@ -105,7 +105,7 @@ record TrackedFile(
   }
 
   /// Returns this input as if the rule had never seen it.
-  TrackedFile fresh() {
+  TrackedFile reset() {
     return of(key, versionOf.flatMap(_ -> version), versionOf);
   }
 
@@ -115,7 +115,7 @@ record TrackedFile(
   }
 
   /// Returns the reference that a job reads.
-  ObjectRef in(BucketName bucket) {
+  ObjectRef inputRef(BucketName bucket) {
     return new ObjectRef(bucket, input(), versionOf.flatMap(_ -> version));
   }
 
@@ -132,7 +132,7 @@ record TrackedFile(
   }
 
   /// Returns the record after a change to the file, to one of its companions or to its output.
-  TrackedFile changed() {
+  TrackedFile afterChange() {
     return inJob() ? to(State.OUTDATED, job, "", setbacks) : queued(0);
   }
 
@@ -140,14 +140,14 @@ record TrackedFile(
     return to(State.QUEUED, Optional.empty(), "", newSetbacks);
   }
 
-  TrackedFile planned(List<ObjectKey> newCompanions, String newOutput) {
+  TrackedFile withPlan(List<ObjectKey> newCompanions, String newOutput) {
     return edit(it -> {
       it.companions = newCompanions;
       it.output = newOutput;
     });
   }
 
-  TrackedFile seen(Optional<VersionId> newVersion, Optional<JobId> newProducer) {
+  TrackedFile withVersionAndProducer(Optional<VersionId> newVersion, Optional<JobId> newProducer) {
     return edit(it -> {
       it.version = newVersion;
       it.producer = newProducer;

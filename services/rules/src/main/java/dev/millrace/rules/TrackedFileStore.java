@@ -67,7 +67,7 @@ final class TrackedFileStore {
   }
 
   /// Returns whether a file's list of companions is small enough to be stored.
-  static boolean fits(TrackedFile file) {
+  static boolean companionsFitInRecord(TrackedFile file) {
     return file.companions().isEmpty()
         || (file.companions().size() <= MAX_COMPANIONS
             && RecordJson.bytes(file).length <= RecordChange.VALUE_BYTES / 2);
@@ -143,15 +143,15 @@ final class TrackedFileStore {
       if (transition.before().equals(transition.after())) {
         continue;
       }
-      List<RecordChange> own = changes(transition);
-      if (changes.size() + own.size() >= RecordChange.COMMAND_CHANGES
+      List<RecordChange> transitionChanges = changes(transition);
+      if (changes.size() + transitionChanges.size() >= RecordChange.COMMAND_CHANGES
           || bytes > RecordChange.COMMAND_BYTES / 2) {
         commit(next, changes);
         changes.clear();
         bytes = 0;
       }
-      changes.addAll(own);
-      bytes += RecordChange.valueBytes(own);
+      changes.addAll(transitionChanges);
+      bytes += RecordChange.valueBytes(transitionChanges);
       next = transition.before().isPresent() ? next.plus(transition.before().get(), -1) : next;
       next = transition.after().isPresent() ? next.plus(transition.after().get(), 1) : next;
     }

@@ -80,7 +80,7 @@ public final class AccountShares {
   }
 
   /// Returns the individual files that a caller can read only through shares.
-  public List<FindOperations.Match> singleFiles(Caller caller, DenyCheck denials) {
+  public List<FindOperations.Match> sharedSingleFiles(Caller caller, DenyCheck denials) {
     if (caller.limit().isPresent() || caller.policy().isPresent()) {
       return List.of();
     }
@@ -91,7 +91,7 @@ public final class AccountShares {
           && !caller.may(Right.READ, file.bucket(), file.path())
           && !denials.mayDeny(caller, S3Action.GET_OBJECT, file)
           && isUsable(row.value())) {
-        Optional<Listed> current = records.versions().current(file).findFirst();
+        Optional<Listed> current = records.versions().currentVersions(file).findFirst();
         files.add(
             new FindOperations.Match(
                 file.bucket(),
@@ -115,12 +115,12 @@ public final class AccountShares {
                 !it.name().equals(caller.name())
                     && it.fullName().filter(query::matches).isPresent())
             .toList();
-    List<LinkOperations.Colleague> equal =
+    List<LinkOperations.Colleague> exactMatches =
         similar.stream()
             .filter(it -> words(it.fullName().orElseThrow()).equals(words(typed)))
             .toList();
-    if (equal.size() == 1 || similar.isEmpty()) {
-      return equal.stream().findFirst().flatMap(it -> findAccount.apply(it.name()));
+    if (exactMatches.size() == 1 || similar.isEmpty()) {
+      return exactMatches.stream().findFirst().flatMap(it -> findAccount.apply(it.name()));
     }
     throw new MillraceException(
         ErrorCode.NO_SUCH_RECORD,

@@ -39,7 +39,7 @@ final class BundleAccess implements PublicLinks.OpenLink {
   private final LinkAccess anyMember;
 
   BundleAccess(List<LinkAccess> all) {
-    anyMember = all.stream().findFirst().orElseThrow(LinkErrors::unknown);
+    anyMember = all.stream().findFirst().orElseThrow(LinkErrors::unknownLink);
     Map<String, Integer> numbers = new HashMap<>();
     for (LinkAccess member : all) {
       for (String folder = KeyPaths.parent(member.about().name() + "/");
@@ -104,11 +104,11 @@ final class BundleAccess implements PublicLinks.OpenLink {
           names.stream().filter(it -> !it.endsWith("/")).map(this::stat).toList(),
           names.stream().skip(LinkAccess.PAGE_ENTRIES - 1).findFirst());
     }
-    String top = memberPath(path);
+    String prefix = memberPath(path);
     Listing inner = member(path).list(pathWithinMember(path), after);
     return new Listing(
-        inner.folders().stream().map(top::concat).toList(),
-        inner.files().stream().map(it -> withPrefix(top, it)).toList(),
+        inner.folders().stream().map(prefix::concat).toList(),
+        inner.files().stream().map(it -> withPrefix(prefix, it)).toList(),
         inner.next());
   }
 
@@ -163,7 +163,7 @@ final class BundleAccess implements PublicLinks.OpenLink {
     return path.substring(memberPath(path).length());
   }
 
-  private static Entry withPrefix(String top, Entry entry) {
-    return new Entry(top + entry.path(), entry.sizeBytes(), entry.createdMillis());
+  private static Entry withPrefix(String prefix, Entry entry) {
+    return new Entry(prefix + entry.path(), entry.sizeBytes(), entry.createdMillis());
   }
 }

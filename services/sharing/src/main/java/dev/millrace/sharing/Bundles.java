@@ -56,15 +56,17 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
     String id = first.secret().id();
     List<List<RecordChange>> members = new ArrayList<>();
     List<Target> targets =
-        items.stream().map(it -> links.target(caller, it, first.rights())).toList();
+        items.stream().map(it -> links.authorizedTarget(caller, it, first.rights())).toList();
     for (Target target :
         numbered(
             request.keepFolders().orElse(false) ? withDistinguishingFolders(targets) : targets)) {
       StoredLink member = first.with(target).with(BundleRole.MEMBER);
       links.requireExisting(member.target(), false);
       List<RecordChange> changes =
-          new ArrayList<>(fileLinks.creation("%s-%04x".formatted(id, members.size()), member));
-      changes.add(links.parts().audit().entry(caller, "create-link", member.subject(id, "")));
+          new ArrayList<>(
+              fileLinks.changesToCreate("%s-%04x".formatted(id, members.size()), member));
+      changes.add(
+          links.parts().audit().entryAsChange(caller, "create-link", member.auditSubject(id, "")));
       members.add(changes);
     }
     // Release 0.4 would mistake the head for a link to the whole bucket.
@@ -84,7 +86,7 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty()));
-    records.change(fileLinks.creation(id, head));
+    records.change(fileLinks.changesToCreate(id, head));
     return links.view(caller, new Row<>(id, 0, head));
   }
 
@@ -102,7 +104,7 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
   }
 
   private static Target named(Target target, String path) {
-    return target.named(KeyPaths.parent(path) + KeyPaths.name(path));
+    return target.withName(KeyPaths.parent(path) + KeyPaths.name(path));
   }
 
   /// Adds a number to each duplicate name. The numbered name is stored, so that when one file is

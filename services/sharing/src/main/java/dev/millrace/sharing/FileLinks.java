@@ -66,7 +66,7 @@ public final class FileLinks {
             StoredLink.KIND,
             StoredLink.BY_FILE,
             link ->
-                link.is(BundleRole.HEAD)
+                link.hasRole(BundleRole.HEAD)
                     ? List.of()
                     : List.of(FileIndex.term(link.target().scope())),
             UnaryOperator.identity());
@@ -79,7 +79,7 @@ public final class FileLinks {
 
   /// Returns the links to these files and folders, and to anything inside them.
   public List<FileLink> within(List<KeyScope> scopes) {
-    return find(scopes.stream().map(FileIndex::within).toList());
+    return find(scopes.stream().map(FileIndex::termPrefix).toList());
   }
 
   /// Describes a bucket's active links that serve whatever is stored under a name, grouped by that
@@ -110,7 +110,7 @@ public final class FileLinks {
     return records
         .get(StoredLink.KIND, id)
         .flatMap(row ->
-            !row.value().is(BundleRole.MEMBER)
+            !row.value().hasRole(BundleRole.MEMBER)
                 ? Optional.of(row)
                 : records
                     .get(StoredLink.KIND, row.value().secret().id())
@@ -147,7 +147,7 @@ public final class FileLinks {
   }
 
   /// Returns the links that point to exactly these names.
-  public List<FileLink> to(List<KeyScope> names) {
+  public List<FileLink> pointingTo(List<KeyScope> names) {
     return find(names.stream().map(FileIndex::term).toList());
   }
 
@@ -184,7 +184,7 @@ public final class FileLinks {
   boolean isDeleted(StoredLink link) {
     Target target = link.target();
 
-    Optional<Listed> current = versions.current(target.scope()).findFirst();
+    Optional<Listed> current = versions.currentVersions(target.scope()).findFirst();
     if (current.isEmpty() || target.suspendedOver().isPresent()) {
       return true;
     }
@@ -244,7 +244,7 @@ public final class FileLinks {
   /// digest, so the way it is computed must never change.
   private String digest(KeyScope scope) {
     return versions
-        .current(scope)
+        .currentVersions(scope)
         .map(file -> file.key() + "\0" + ContentTag.of(file))
         .gather(
             Gatherers.fold(
@@ -255,7 +255,7 @@ public final class FileLinks {
 
   /// Points a link at another name.
   void move(FileLink link, KeyScope to) {
-    retarget(link, target -> target(target, to, target.version()));
+    retarget(link, target -> movedTarget(target, to, target.version()));
   }
 
   /// Returns the record changes that make a link follow its file. A link to the name of a deleted
@@ -266,7 +266,7 @@ public final class FileLinks {
       return List.of();
     }
     Target target =
-        target(
+        movedTarget(
             row.get().value().target(),
             key.to(),
             link.version().map(id -> key.copies().getOrDefault(id, id)));
@@ -277,7 +277,7 @@ public final class FileLinks {
     return index.write(row, link.id(), row.get().value().with(target));
   }
 
-  Target target(Target before, KeyScope to, Optional<VersionId> version) {
+  Target movedTarget(Target before, KeyScope to, Optional<VersionId> version) {
     return new Target(
         to.bucket(),
         bucketId(to.bucket()),
@@ -311,10 +311,10 @@ public final class FileLinks {
   }
 
   /// Returns the record changes that store a new link and its index entries.
-  List<RecordChange> creation(String id, StoredLink link) {
+  List<RecordChange> changesToCreate(String id, StoredLink link) {
     List<RecordChange> changes = new ArrayList<>(index.write(Optional.empty(), id, link));
     changes.add(StoredLink.KIND.create(id, link));
-    if (!link.is(BundleRole.MEMBER)) {
+    if (!link.hasRole(BundleRole.MEMBER)) {
       changes.add(StoredLink.BY_USER.put(link.indexKey(id), new StoredLink.OfUser(id)));
     }
     link.recipient()
@@ -336,19 +336,20 @@ public final class FileLinks {
         .get(StoredLink.KIND, id)
         .ifPresent(row -> {
           StoredLink link = row.value();
-          records.change(deletion(row));
-          if (link.is(BundleRole.HEAD)) {
+          records.change(changesToDelete(row));
+          if (link.hasRole(BundleRole.HEAD)) {
             members(link)
                 .gather(Gatherers.windowFixed(Bundles.MEMBERS_PER_COMMIT))
                 .forEach(some ->
-                    records.change(some.stream().flatMap(it -> deletion(it).stream()).toList()));
-          } else if (link.is(BundleRole.MEMBER) && members(link).findAny().isEmpty()) {
+                    records.change(
+                        some.stream().flatMap(it -> changesToDelete(it).stream()).toList()));
+          } else if (link.hasRole(BundleRole.MEMBER) && members(link).findAny().isEmpty()) {
             revoke(link.secret().id());
           }
         });
   }
 
-  private List<RecordChange> deletion(Row<StoredLink> row) {
+  private List<RecordChange> changesToDelete(Row<StoredLink> row) {
     String id = row.key();
     List<RecordChange> changes = new ArrayList<>(index.deleteEntries(row));
     changes.add(StoredLink.KIND.delete(id));

@@ -134,7 +134,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
   @Override
   public void requireDownloadsLeft() {
     if (link.usedUp()) {
-      throw LinkErrors.usedUp();
+      throw LinkErrors.downloadLimitReached();
     }
   }
 
@@ -210,7 +210,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
                 }));
     if (link.usedUp() && !link.usage().admit(request(object), now()).resumed()) {
       object.close();
-      throw LinkErrors.usedUp();
+      throw LinkErrors.downloadLimitReached();
     }
     return new Download(object, path, whole.get());
   }
@@ -287,7 +287,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
   }
 
   private static Admission countUnresumableDownload(LinkUsage usage) {
-    return new Admission(usage.plusOne(), 0, false);
+    return new Admission(usage.withOneMoreDownload(), 0, false);
   }
 
   /// Counts a request in the link's record. The update is conditional, so the download limit holds
@@ -296,10 +296,10 @@ final class LinkAccess implements PublicLinks.OpenLink {
     return links.update(
         id,
         () -> {
-          Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknown);
+          Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknownLink);
           Admission admission = charge.apply(row.value().usage());
           if (!admission.resumed() && row.value().usedUp()) {
-            throw LinkErrors.usedUp();
+            throw LinkErrors.downloadLimitReached();
           }
           try {
             links.store(row, admission.usage());
@@ -345,7 +345,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
   }
 
   private void audit(String action, String path) {
-    links.parts().audit().record(visitor, action, link.subject(id, path));
+    links.parts().audit().record(visitor, action, link.auditSubject(id, path));
   }
 
   private void audit(String action, KeyScope place) {
@@ -356,12 +356,12 @@ final class LinkAccess implements PublicLinks.OpenLink {
   private final class Download implements OpenObject {
     private final OpenObject object;
     private final String path;
-    private final boolean whole;
+    private final boolean isFullDownload;
 
-    Download(OpenObject object, String path, boolean whole) {
+    Download(OpenObject object, String path, boolean isFullDownload) {
       this.object = object;
       this.path = path;
-      this.whole = whole;
+      this.isFullDownload = isFullDownload;
     }
 
     @Override
@@ -385,7 +385,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
 
     private void begin(boolean resumed) {
       audit(resumed ? "link-resume" : "link-download", path);
-      if (!resumed && !whole) {
+      if (!resumed && !isFullDownload) {
         partialDownloadCounter.accept(info());
       }
     }

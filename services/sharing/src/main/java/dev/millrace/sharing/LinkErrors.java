@@ -12,7 +12,7 @@ final class LinkErrors {
 
   private LinkErrors() {}
 
-  static MillraceException unknown() {
+  static MillraceException unknownLink() {
     return new MillraceException(
         ErrorCode.NO_SUCH_RECORD,
         "link: it does not exist, or was revoked: check that the address is complete, or ask the sender for a new link");
@@ -23,13 +23,13 @@ final class LinkErrors {
         ErrorCode.LINK_ENDED, "link: it has expired: ask the sender for a new one");
   }
 
-  static MillraceException usedUp() {
+  static MillraceException downloadLimitReached() {
     return new MillraceException(
         ErrorCode.LINK_ENDED,
         "link: it has reached its download limit: ask the sender for a new one");
   }
 
-  static MillraceException full() {
+  static MillraceException uploadLimitReached() {
     return new MillraceException(
         ErrorCode.LINK_ENDED,
         "link: it has reached its upload limit: ask the sender for a new one");

@@ -52,7 +52,7 @@ public final class LinkGuard implements PublicLinks {
         LinkErrors.hidingNames(() ->
                 links.find(token.id()).filter(it -> token.hasHash(it.value().secret().hash())))
             .filter(it -> it.value().recipient().isEmpty())
-            .orElseThrow(LinkErrors::unknown);
+            .orElseThrow(LinkErrors::unknownLink);
     StoredLink link = row.value();
     long now = links.parts().clock().currentMillis();
     Optional<MillraceException> refusal = LinkErrors.hidingNames(() -> refusal(link, visitor, now));
@@ -60,7 +60,7 @@ public final class LinkGuard implements PublicLinks {
       links
           .parts()
           .audit()
-          .refused(
+          .recordDenial(
               Caller.anonymous(visitor.address()),
               "link",
               link.target().bucket() + "/" + link.target().path());
@@ -89,7 +89,7 @@ public final class LinkGuard implements PublicLinks {
                         reads,
                         handlers))
                 .toList());
-    return link.is(BundleRole.HEAD) ? new BundleAccess(members) : members.getFirst();
+    return link.hasRole(BundleRole.HEAD) ? new BundleAccess(members) : members.getFirst();
   }
 
   @Override
@@ -99,23 +99,26 @@ public final class LinkGuard implements PublicLinks {
         links
             .find(id)
             .filter(it ->
-                it.value().isFor(caller)
+                it.value().isSharedWith(caller)
                     && links.isStillPermitted(it.value())
                     && !links.isDeleted(it.value()))
-            .orElseThrow(LinkErrors::unknown);
+            .orElseThrow(LinkErrors::unknownLink);
     denials.require(caller, S3Action.GET_OBJECT, row.value().target().scope(), "shared file");
     return new LinkAccess(links, row, caller, "", partialDownloadCounter, reads, handlers);
   }
 
   private Optional<MillraceException> refusal(StoredLink link, Visitor visitor, long now) {
     if (!links.isStillPermitted(link)) {
-      return Optional.of(LinkErrors.unknown());
+      return Optional.of(LinkErrors.unknownLink());
     }
     if (link.expired(now)) {
       return Optional.of(LinkErrors.expired());
     }
     if (link.usedUp() && !link.usage().mayResume(visitor.address(), now)) {
-      return Optional.of(link.uploads().isPresent() ? LinkErrors.full() : LinkErrors.usedUp());
+      return Optional.of(
+          link.uploads().isPresent()
+              ? LinkErrors.uploadLimitReached()
+              : LinkErrors.downloadLimitReached());
     }
     return links.isDeleted(link) ? Optional.of(LinkErrors.noFile()) : Optional.empty();
   }
@@ -137,7 +140,7 @@ public final class LinkGuard implements PublicLinks {
           .record(
               Caller.anonymous(visitor.address()),
               "link-password-failed",
-              row.value().subject(row.key(), ""));
+              row.value().auditSubject(row.key(), ""));
       throw new MillraceException(
           ErrorCode.UNAUTHENTICATED, "password: it is incorrect: try again, or ask the sender");
     }

@@ -52,10 +52,10 @@ public final class LinkMoves implements MoveParticipant {
   public List<Effect> plan(Move move) {
     Map<Change, List<StoredLink>> changes = new LinkedHashMap<>();
     for (FileLink link : fileLinks.within(move.sources())) {
-      Optional<KeyScope> to = move.target(link.scope());
+      Optional<KeyScope> to = move.newNameOf(link.scope());
       if (to.isPresent()
           && !staysWithSkippedFile(move, to.get())
-          && !move.changed(versions, link.scope(), to.get())) {
+          && !move.changedSincePreview(versions, link.scope(), to.get())) {
         usable(link)
             .filter(it -> !links.isDeleted(it))
             .ifPresent(it ->
@@ -71,7 +71,7 @@ public final class LinkMoves implements MoveParticipant {
   }
 
   private boolean staysWithSkippedFile(Move move, KeyScope to) {
-    return move.skips() && !to.folder() && versions.current(to).findAny().isPresent();
+    return move.skips() && !to.folder() && versions.currentVersions(to).findAny().isPresent();
   }
 
   private Optional<StoredLink> usable(FileLink link) {
@@ -101,8 +101,8 @@ public final class LinkMoves implements MoveParticipant {
           "will be suspended, because it would also expose the other files at the destination");
     }
     return links.isStillPermitted(
-                link.with(fileLinks.target(link.target(), to, link.target().version())))
-            || rightsFollow(move, link)
+                link.with(fileLinks.movedTarget(link.target(), to, link.target().version())))
+            || sharePermissionMovesToo(move, link)
         ? new Change(id, Outcome.FOLLOWS, "will move with the files")
         : new Change(
             id,
@@ -112,14 +112,14 @@ public final class LinkMoves implements MoveParticipant {
 
   /// Returns whether the grant that lets the link's creator share the files moves together with
   /// them.
-  private boolean rightsFollow(Move move, StoredLink link) {
+  private boolean sharePermissionMovesToo(Move move, StoredLink link) {
     KeyScope scope = link.target().scope();
     return !move.leaveRights()
         && links.parts().callers().apply(link.userId()).stream()
             .flatMap(creator -> creator.grants().stream())
             .filter(grant -> grant.allows(Right.SHARE, scope.bucket(), scope.path()))
             .anyMatch(
-                grant -> move.target(new KeyScope(scope.bucket(), grant.prefix())).isPresent());
+                grant -> move.newNameOf(new KeyScope(scope.bucket(), grant.prefix())).isPresent());
   }
 
   private static Effect effect(Outcome outcome, StoredLink link, String what) {
@@ -135,9 +135,11 @@ public final class LinkMoves implements MoveParticipant {
             .distinct()
             .toList();
     List<Effect> effects = new ArrayList<>();
-    Stream.concat(fileLinks.to(ancestorFolders).stream(), fileLinks.within(move.targets()).stream())
+    Stream.concat(
+            fileLinks.pointingTo(ancestorFolders).stream(),
+            fileLinks.within(move.targets()).stream())
         .distinct()
-        .filter(link -> link.version().isEmpty() && move.target(link.scope()).isEmpty())
+        .filter(link -> link.version().isEmpty() && move.newNameOf(link.scope()).isEmpty())
         .flatMap(link -> usable(link).stream())
         .filter(link ->
             link.uploads().isEmpty() && !(link.recipient().isPresent() && link.target().folder()))
@@ -161,7 +163,10 @@ public final class LinkMoves implements MoveParticipant {
   private boolean reaches(KeyScope link, Renamed rename) {
     return link.covers(rename.to())
         || (rename.to().covers(link)
-            && versions.current(link.moved(rename.to(), rename.from())).findAny().isPresent());
+            && versions
+                .currentVersions(link.moved(rename.to(), rename.from()))
+                .findAny()
+                .isPresent());
   }
 
   /// Moves or suspends the links to folders. A link to a file that has no versions is handled here
@@ -169,7 +174,7 @@ public final class LinkMoves implements MoveParticipant {
   @Override
   public void begin(Move move) {
     for (FileLink link : fileLinks.within(move.sources())) {
-      Optional<KeyScope> to = move.target(link.scope());
+      Optional<KeyScope> to = move.newNameOf(link.scope());
       if (to.isEmpty() || !(link.scope().folder() || versions.isVacant(link.scope()))) {
         continue;
       }
@@ -184,7 +189,7 @@ public final class LinkMoves implements MoveParticipant {
   }
 
   @Override
-  public List<RecordChange> follow(Move move, List<MovedKey> keys) {
+  public List<RecordChange> changesForBatch(Move move, List<MovedKey> keys) {
     if (!records.any(StoredLink.KIND, "")) {
       return List.of();
     }
@@ -195,7 +200,7 @@ public final class LinkMoves implements MoveParticipant {
       MovedKey key = byName.get(link.scope());
       if (key != null && !link.scope().folder()) {
         changes.addAll(fileLinks.changesForMove(link, key));
-        changes.add(audit.entry(move.caller(), "move-link", subject(link, key.to())));
+        changes.add(audit.entryAsChange(move.caller(), "move-link", subject(link, key.to())));
       }
     }
     return changes;

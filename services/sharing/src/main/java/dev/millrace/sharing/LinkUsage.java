@@ -72,7 +72,7 @@ record LinkUsage(long downloads, List<Download> resumable) {
   /// Charges a request. The caller must refuse it if it isn't a resumption and the limit has been
   /// reached.
   Admission admit(Request request, long nowMillis) {
-    List<Download> unexpired = new ArrayList<>(open(nowMillis));
+    List<Download> unexpired = new ArrayList<>(unexpiredDownloads(nowMillis));
     long length = request.part().length();
     Optional<Download> earlier =
         unexpired.reversed().stream()
@@ -104,7 +104,7 @@ record LinkUsage(long downloads, List<Download> resumable) {
   }
 
   /// Counts one more download, which can't be resumed.
-  LinkUsage plusOne() {
+  LinkUsage withOneMoreDownload() {
     return new LinkUsage(downloads + 1, resumable);
   }
 
@@ -125,10 +125,10 @@ record LinkUsage(long downloads, List<Download> resumable) {
 
   /// Whether a request from this address could be a resumption.
   boolean mayResume(String address, long nowMillis) {
-    return open(nowMillis).stream().anyMatch(one -> one.address.equals(address));
+    return unexpiredDownloads(nowMillis).stream().anyMatch(one -> one.address.equals(address));
   }
 
-  private List<Download> open(long nowMillis) {
+  private List<Download> unexpiredDownloads(long nowMillis) {
     return resumable.stream().filter(one -> nowMillis - one.lastMillis < RESUME_MILLIS).toList();
   }
 }

@@ -120,7 +120,7 @@ public final class Links {
         KIND,
         Link.class,
         row ->
-            row.value().is(BundleRole.MEMBER)
+            row.value().hasRole(BundleRole.MEMBER)
                 ? List.of()
                 : List.of(view(Caller.anonymous(""), row)));
   }
@@ -135,7 +135,7 @@ public final class Links {
 
   /// Returns a link for each member of a bundle, or the link itself if it isn't a bundle.
   Stream<StoredLink> members(StoredLink link) {
-    return link.is(BundleRole.HEAD)
+    return link.hasRole(BundleRole.HEAD)
         ? fileLinks.members(link).map(row -> row.value().withTermsAndUsageOf(link))
         : Stream.of(link);
   }
@@ -163,7 +163,7 @@ public final class Links {
 
   /// Returns whether the link's creator would still be allowed to create it.
   boolean isStillPermitted(StoredLink link) {
-    if (link.is(BundleRole.HEAD)) {
+    if (link.hasRole(BundleRole.HEAD)) {
       return members(link).anyMatch(this::isStillPermitted);
     }
     Target target = link.target();
@@ -188,7 +188,7 @@ public final class Links {
   }
 
   boolean isDeleted(StoredLink link) {
-    if (link.is(BundleRole.HEAD)) {
+    if (link.hasRole(BundleRole.HEAD)) {
       return members(link).allMatch(this::isDeleted);
     }
     return link.worksWhenEmpty()
@@ -208,9 +208,9 @@ public final class Links {
 
   /// Counts the distinct links in a list returned by [#activeLinks], in which a link to several
   /// files appears once for each file.
-  public int count(List<Link> working) {
+  public int countDistinctLinks(List<Link> activeLinks) {
     return (int)
-        working.stream()
+        activeLinks.stream()
             .flatMap(link -> find(link.id()).stream())
             .map(row -> row.value().secret().id())
             .distinct()
@@ -266,7 +266,7 @@ public final class Links {
 
   /// Checks the caller's permissions on the requested file or folder, and returns it as a link
   /// target.
-  Target target(Caller caller, CreateLink request, Set<Right> grantedRights) {
+  Target authorizedTarget(Caller caller, CreateLink request, Set<Right> grantedRights) {
     requireRights(caller, new KeyScope(request.bucket(), request.path()), grantedRights);
     return new Target(
         request.bucket(),
@@ -283,13 +283,13 @@ public final class Links {
       CreateLink request,
       Optional<StoredLink.Recipient> recipient,
       Optional<Allowance> uploads) {
-    Target target = target(caller, request, StoredLink.rights(recipient, uploads));
+    Target target = authorizedTarget(caller, request, StoredLink.rights(recipient, uploads));
     long now = parts.clock().currentMillis();
     Terms terms =
         new Terms(
             expiry(request.lifeMillis().orElse(LinkOperations.USUAL_LIFE_MILLIS), now),
             request.limit().flatMap(Links::limit),
-            request.password().flatMap(this::hash));
+            request.password().flatMap(this::hashPassword));
     LinkToken token = LinkToken.random(random);
     var secret = new StoredLink.Secret(token.hash(), token.wrap(parts.keys()));
     var link =
@@ -322,14 +322,14 @@ public final class Links {
           FeatureFormat.INDEXES); // Release 0.2 would mistake it for a public download link.
     }
     String id = link.secret().id();
-    List<RecordChange> changes = new ArrayList<>(fileLinks.creation(id, link));
+    List<RecordChange> changes = new ArrayList<>(fileLinks.changesToCreate(id, link));
     changes.add(
         parts
             .audit()
-            .entry(
+            .entryAsChange(
                 caller,
                 uploads.isPresent() ? "create-upload-link" : "create-link",
-                link.subject(id, "")));
+                link.auditSubject(id, "")));
     records.change(changes);
     return view(caller, new Row<>(id, 0, link));
   }
@@ -385,7 +385,7 @@ public final class Links {
     return downloads == 0 ? Optional.empty() : Optional.of(downloads);
   }
 
-  private Optional<String> hash(String password) {
+  private Optional<String> hashPassword(String password) {
     return password.isEmpty() ? Optional.empty() : Optional.of(parts.passwords().hash(password));
   }
 
@@ -412,7 +412,7 @@ public final class Links {
     }
     members(current).forEach(it -> requireRights(caller, it.target().scope(), it.rights()));
     if (current.recipient().isPresent()
-        || current.is(BundleRole.MEMBER)
+        || current.hasRole(BundleRole.MEMBER)
         || (current.uploads().isPresent() && request.limit().orElse(0L) != 0)) {
       throw invalid(
           "link "
@@ -420,7 +420,7 @@ public final class Links {
               + ": these settings don't apply to this type of link: revoke it and create a new one");
     }
     long now = parts.clock().currentMillis();
-    Optional<String> passwordHash = request.password().flatMap(this::hash);
+    Optional<String> passwordHash = request.password().flatMap(this::hashPassword);
     return update(
         request.id(),
         () -> {
@@ -438,7 +438,7 @@ public final class Links {
                           request.password().isPresent() ? passwordHash : old.passwordHash()));
           records.change(
               KIND.replace(row, link),
-              parts.audit().entry(caller, "change-link", link.subject(row.key(), "")));
+              parts.audit().entryAsChange(caller, "change-link", link.auditSubject(row.key(), "")));
           return view(caller, new Row<>(row.key(), row.revision(), link));
         });
   }
@@ -446,11 +446,11 @@ public final class Links {
   void revoke(Caller caller, String id) {
     StoredLink link =
         find(id)
-            .filter(row -> row.value().isFor(caller))
+            .filter(row -> row.value().isSharedWith(caller))
             .orElseGet(() -> requireVisible(caller, id))
             .value();
     fileLinks.revoke(id);
-    parts.audit().record(caller, "revoke-link", link.subject(id, ""));
+    parts.audit().record(caller, "revoke-link", link.auditSubject(id, ""));
   }
 
   private Row<StoredLink> requireVisible(Caller caller, String id) {
@@ -469,7 +469,7 @@ public final class Links {
     State state = state(link);
     boolean deleted = state == State.ACTIVE && isDeleted(link);
     List<Row<StoredLink>> items =
-        link.is(BundleRole.HEAD) ? fileLinks.members(link).toList() : List.of();
+        link.hasRole(BundleRole.HEAD) ? fileLinks.members(link).toList() : List.of();
     return new Link(
         row.key(),
         (link.userId().equals(caller.id())

@@ -95,7 +95,7 @@ record StoredLink(
       return new Target(bucket, bucketId, path, version, name, digest);
     }
 
-    Target named(String other) {
+    Target withName(String other) {
       return new Target(bucket, bucketId, path, version, Optional.of(other), suspendedOver);
     }
 
@@ -139,7 +139,7 @@ record StoredLink(
         .orElse(Set.of(uploads.isPresent() ? Right.WRITE : Right.READ));
   }
 
-  boolean isFor(Caller caller) {
+  boolean isSharedWith(Caller caller) {
     return recipient.filter(it -> it.id().equals(caller.id())).isPresent();
   }
 
@@ -161,7 +161,7 @@ record StoredLink(
     return with(head.terms).with(head.usage);
   }
 
-  boolean is(BundleRole wanted) {
+  boolean hasRole(BundleRole wanted) {
     return role.equals(Optional.of(wanted));
   }
 
@@ -181,7 +181,7 @@ record StoredLink(
     return edit(it -> it.usage = other);
   }
 
-  StoredLink refusedAt(long millis) {
+  StoredLink withRefusalTime(long millis) {
     return edit(it -> it.refusedMillis = Optional.of(millis));
   }
 
@@ -197,7 +197,7 @@ record StoredLink(
   /// Describes the link for the audit log.
   ///
   /// @param relativePath the path that was accessed within the link's folder, or an empty string
-  String subject(String id, String relativePath) {
+  String auditSubject(String id, String relativePath) {
     return id + " " + target.bucket + "/" + target.path + relativePath;
   }
 

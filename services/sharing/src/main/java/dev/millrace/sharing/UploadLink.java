@@ -79,12 +79,12 @@ record UploadLink(
 
   /// Lowers the limits of a link to what the quotas still allow.
   static Allowance withinQuota(Catalog catalog, StoredLink.Target target, Allowance linkAllowance) {
-    StorageUse room = QuotaCheck.remainingQuota(catalog, target.bucket());
+    StorageUse remainingQuota = QuotaCheck.remainingQuota(catalog, target.bucket());
     return new Allowance(
         linkAllowance.files()
-            + Math.min(linkAllowance.mostFiles() - linkAllowance.files(), room.files()),
+            + Math.min(linkAllowance.mostFiles() - linkAllowance.files(), remainingQuota.files()),
         linkAllowance.bytes()
-            + Math.min(linkAllowance.mostBytes() - linkAllowance.bytes(), room.bytes()),
+            + Math.min(linkAllowance.mostBytes() - linkAllowance.bytes(), remainingQuota.bytes()),
         linkAllowance.files(),
         linkAllowance.bytes());
   }
@@ -114,7 +114,7 @@ record UploadLink(
   private static void requireRoom(Allowance linkAllowance, int files, long bytes) {
     long leftBytes = linkAllowance.mostBytes() - linkAllowance.bytes();
     if (linkAllowance.files() + files > linkAllowance.mostFiles()) {
-      throw LinkErrors.full();
+      throw LinkErrors.uploadLimitReached();
     }
     if (bytes > leftBytes) {
       throw new MillraceException(
@@ -132,11 +132,11 @@ record UploadLink(
             links.update(
                 id,
                 () -> {
-                  Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknown);
+                  Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknownLink);
                   if (Math.abs(now - row.value().refusedMillis().orElse(0L))
                           >= REFUSAL_RECORD_INTERVAL.toMillis()
-                      && records.inForce(FeatureFormat.RELEASE_05)) {
-                    records.change(StoredLink.KIND.replace(row, row.value().refusedAt(now)));
+                      && records.isFormatEnabled(FeatureFormat.RELEASE_05)) {
+                    records.change(StoredLink.KIND.replace(row, row.value().withRefusalTime(now)));
                   }
                   return row;
                 }));
@@ -153,7 +153,7 @@ record UploadLink(
     requireValidNames(folder, name, sender);
     requireRoom(sizeBytes);
     ObjectKey key =
-        LinkErrors.hidingNames(() -> unusedKey(ownFolder(folder, sender + "\0" + batch) + name));
+        LinkErrors.hidingNames(() -> unusedKey(claimFolder(folder, sender + "\0" + batch) + name));
     var put =
         new Files.PutRequest(
             target.bucket(),
@@ -186,7 +186,7 @@ record UploadLink(
         .record(
             visitor,
             "link-upload",
-            link.subject(id, key.value().substring(target.path().length())));
+            link.auditSubject(id, key.value().substring(target.path().length())));
     if (!sender.isEmpty()) {
       // Ignore failures: the file is stored, and its metadata also has the sender's name.
       Failures.tolerating(
@@ -198,18 +198,18 @@ record UploadLink(
     if (name.contains("/")
         || !(folder.isEmpty() || folder.endsWith("/"))
         || (target.path() + folder + name).getBytes(UTF_8).length > Limits.KEY_BYTES
-        || Stream.of((folder + name).split("/", -1)).anyMatch(UploadLink::isBad)) {
+        || Stream.of((folder + name).split("/", -1)).anyMatch(UploadLink::isInvalidName)) {
       throw new MillraceException(
           ErrorCode.INVALID_KEY,
           "name: it is too long, or has a slash or a control character: rename the file");
     }
-    if (!sender.isEmpty() && isBad(sender.replace('/', '-'))) {
+    if (!sender.isEmpty() && isInvalidName(sender.replace('/', '-'))) {
       throw MillraceException.invalid(
           "your name: it is too long, or has unusual characters: correct it");
     }
   }
 
-  private static boolean isBad(String name) {
+  private static boolean isInvalidName(String name) {
     return BAD_NAME.matcher(name).find() || name.getBytes(UTF_8).length > NAME_BYTES;
   }
 
@@ -218,25 +218,26 @@ record UploadLink(
   /// existing folder, which may have its own readers and rules.
   ///
   /// @param upload identifies the upload by its sender and batch
-  private String ownFolder(String folder, String upload) {
+  private String claimFolder(String folder, String upload) {
     if (folder.isEmpty()) {
       return "";
     }
     String top = folder.substring(0, folder.indexOf('/') + 1);
     UploadVisitors claimed =
-        updateArrivals(known -> known.withFolder(upload, firstOwnOrUnused(top, upload, known)));
-    return firstOwnOrUnused(top, upload, claimed) + folder.substring(top.length());
+        updateArrivals(
+            visitors -> visitors.withFolder(upload, firstClaimableName(top, upload, visitors)));
+    return firstClaimableName(top, upload, claimed) + folder.substring(top.length());
   }
 
   /// Returns the first of `top` and its numbered variants that this upload has already claimed, or
   /// that is neither claimed nor in use.
-  private String firstOwnOrUnused(String top, String upload, UploadVisitors known) {
+  private String firstClaimableName(String top, String upload, UploadVisitors visitors) {
     var versions = new UncheckedVersionLookup(links.parts().catalog());
     for (int number = 1; ; number++) {
       String name = KeyPaths.numbered(top, number);
       var scope = new KeyScope(target.bucket(), target.path() + name);
-      if (known.hasFolder(upload, name)
-          || (!known.isClaimed(name)
+      if (visitors.hasFolder(upload, name)
+          || (!visitors.isClaimed(name)
               && versions.list(scope, true, Optional.empty()).findAny().isEmpty())) {
         return name;
       }
@@ -247,7 +248,7 @@ record UploadLink(
     return links.update(
         id,
         () -> {
-          Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknown);
+          Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknownLink);
           UploadVisitors before = row.value().arrivals().orElse(UploadVisitors.NONE);
           UploadVisitors after = change.apply(before);
           if (!after.equals(before)) {
@@ -274,7 +275,7 @@ record UploadLink(
     return links.update(
         id,
         () -> {
-          Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknown);
+          Row<StoredLink> row = links.find(id).orElseThrow(LinkErrors::unknownLink);
           Allowance old = row.value().uploads().orElseThrow();
           requireRoom(old, files, bytes);
           links.store(
@@ -298,7 +299,7 @@ record UploadLink(
 
     @Override
     public int read() {
-      StoredLink link = upload.links.find(upload.id).orElseThrow(LinkErrors::unknown).value();
+      StoredLink link = upload.links.find(upload.id).orElseThrow(LinkErrors::unknownLink).value();
       if (!link.target().equals(upload.target) || !upload.links.isStillPermitted(link)) {
         throw new MillraceException(
             ErrorCode.LINK_ENDED, "link: it was changed during the upload: send the file again");

@@ -21,11 +21,11 @@ final class CachedDocument<T> {
 
   /// Returns the document, and fetches it again unless the cached copy is younger than `maxAge`.
   T get(Duration maxAge) {
-    Copy<T> known = copy;
-    if (known == null || clock.nanoTime() - known.sinceNanos() >= maxAge.toNanos()) {
-      known = new Copy<>(fetch.get(), clock.nanoTime());
-      copy = known;
+    Copy<T> cached = copy;
+    if (cached == null || clock.nanoTime() - cached.sinceNanos() >= maxAge.toNanos()) {
+      cached = new Copy<>(fetch.get(), clock.nanoTime());
+      copy = cached;
     }
-    return known.value();
+    return cached.value();
   }
 }

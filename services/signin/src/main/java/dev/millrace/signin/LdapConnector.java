@@ -94,7 +94,7 @@ public final class LdapConnector {
 
   /// Reports a failed request on an established connection, so that an unresponsive server is tried
   /// last.
-  void failed(LDAPConnection connection, LDAPException failure) {
+  void reportFailure(LDAPConnection connection, LDAPException failure) {
     if (NO_RESPONSE.contains(failure.getResultCode())) {
       moveToEnd(String.valueOf(connection.getConnectionName()));
     }
@@ -140,7 +140,7 @@ public final class LdapConnector {
 
   private SSLSocketFactory sockets() {
     return settings
-        .trust(SignInKey.LDAP_AUTHORITY)
+        .tlsContext(SignInKey.LDAP_AUTHORITY)
         .orElseGet(ServerTrust::standard)
         .getSocketFactory();
   }

@@ -84,7 +84,7 @@ public final class LdapDirectory implements AutoCloseable {
       this.groups =
           new LdapGroups(connection, activeDirectory, namingContext, settings.ldapGroups());
     } catch (LDAPException e) {
-      connector.failed(connection, e);
+      connector.reportFailure(connection, e);
       connection.close();
       throw describe(e);
     } catch (RuntimeException e) {
@@ -182,7 +182,7 @@ public final class LdapDirectory implements AutoCloseable {
 
   /// Fails unless the search account can see a person other than itself. To an account without
   /// permissions, a directory looks empty.
-  public void requirePeople() {
+  public void requirePeopleVisible() {
     requirePeopleWith(visibleIdAttribute());
   }
 
@@ -193,9 +193,9 @@ public final class LdapDirectory implements AutoCloseable {
   }
 
   private boolean showsPeopleWith(String id) {
-    String own = settings.text(SignInKey.LDAP_BIND_DN).replace(" ", "");
+    String searchAccountDn = settings.text(SignInKey.LDAP_BIND_DN).replace(" ", "");
     return matches(Filter.createPresenceFilter(id)).stream()
-        .anyMatch(entry -> !entry.getDN().replace(" ", "").equalsIgnoreCase(own));
+        .anyMatch(entry -> !entry.getDN().replace(" ", "").equalsIgnoreCase(searchAccountDn));
   }
 
   private void requirePeopleWith(String id) {
@@ -217,14 +217,14 @@ public final class LdapDirectory implements AutoCloseable {
   }
 
   /// Whether the directory accepts this password for a person.
-  public boolean accepts(Found found, String password) {
+  public boolean acceptsPassword(Found found, String password) {
     if (password.isEmpty()) {
       return false; // It would be an anonymous bind, which may succeed (RFC 4513, 5.1.2).
     }
     try {
-      return connector.connect(own -> {
-        own.bind(found.dn(), password);
-        own.close();
+      return connector.connect(userConnection -> {
+        userConnection.bind(found.dn(), password);
+        userConnection.close();
         return true;
       });
     } catch (LDAPException e) {
@@ -241,7 +241,7 @@ public final class LdapDirectory implements AutoCloseable {
   }
 
   private List<SearchResultEntry> people(Filter criterion) {
-    return withoutCopies(matches(criterion), namingContext);
+    return withoutCompatEntries(matches(criterion), namingContext);
   }
 
   /// Searches for matching people, up to the size limit.
@@ -298,7 +298,7 @@ public final class LdapDirectory implements AutoCloseable {
               first(entry, nameAttribute()),
               first(entry, "displayName", "cn"),
               first(entry, "mail"),
-              groups.of(entry),
+              groups.groupsOf(entry),
               new LdapValidity(entry, activeDirectory).enabledAt(clock.currentMillis())),
           subjects);
     } catch (LDAPException e) {
@@ -323,7 +323,7 @@ public final class LdapDirectory implements AutoCloseable {
 
   /// Removes FreeIPA's duplicates of people and groups under `cn=compat`, which show neither
   /// account locks nor expiry dates.
-  static List<SearchResultEntry> withoutCopies(
+  static List<SearchResultEntry> withoutCompatEntries(
       List<SearchResultEntry> entries, String namingContext) {
     return entries.stream().filter(entry -> !isInCompatTree(entry.getDN(), namingContext)).toList();
   }
@@ -352,7 +352,7 @@ public final class LdapDirectory implements AutoCloseable {
   }
 
   private MillraceException failure(LDAPException e) {
-    connector.failed(connection, e);
+    connector.reportFailure(connection, e);
     return describe(e);
   }
 

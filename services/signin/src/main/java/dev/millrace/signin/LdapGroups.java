@@ -48,7 +48,7 @@ final class LdapGroups {
       List<SearchResultEntry> found =
           DN.isValidDN(name)
               ? Optional.ofNullable(connection.getEntry(name, "objectSid")).stream().toList()
-              : LdapDirectory.withoutCopies(
+              : LdapDirectory.withoutCompatEntries(
                   search(
                       Filter.createEqualityFilter(activeDirectory ? "sAMAccountName" : "cn", name)),
                   base);
@@ -73,7 +73,7 @@ final class LdapGroups {
     return List.copyOf(warnings);
   }
 
-  Set<String> of(Entry person) throws LDAPException {
+  Set<String> groupsOf(Entry person) throws LDAPException {
     if (ids.isEmpty()) {
       return Set.of();
     }

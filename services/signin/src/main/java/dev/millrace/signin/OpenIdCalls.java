@@ -43,7 +43,7 @@ final class OpenIdCalls {
 
     /// Returns the value of the first of these fields that holds non-empty text, or an empty string
     /// if none does.
-    String first(String... names) {
+    String firstNonEmptyText(String... names) {
       return Stream.of(names)
           .map(this::text)
           .filter(text -> !text.isEmpty())
@@ -96,7 +96,7 @@ final class OpenIdCalls {
   private final Optional<SSLContext> trust;
 
   OpenIdCalls(SignInSettings settings) {
-    this.trust = settings.trust(SignInKey.OIDC_AUTHORITY);
+    this.trust = settings.tlsContext(SignInKey.OIDC_AUTHORITY);
   }
 
   /// Whether a string is an HTTPS or loopback URL.

@@ -48,7 +48,7 @@ public record OpenIdPerson(
         new ExternalPerson(
             issuer,
             subjects.getLast(),
-            claims.first("preferred_username", "email", "name", "sub"),
+            claims.firstNonEmptyText("preferred_username", "email", "name", "sub"),
             claims.text("name"),
             claims.text("email"),
             Set.copyOf(claims.texts(groups)),
@@ -60,7 +60,7 @@ public record OpenIdPerson(
 
   /// Whether the provider should be asked for more than these claims.
   static boolean isIncomplete(Fields claims, SignInSettings settings) {
-    return claims.first("preferred_username", "email").isEmpty()
+    return claims.firstNonEmptyText("preferred_username", "email").isEmpty()
         || lacksGroups(claims, settings)
         || (settings.has(SignInKey.OIDC_SUBJECT_CLAIM)
             && !claims.has(settings.text(SignInKey.OIDC_SUBJECT_CLAIM)));

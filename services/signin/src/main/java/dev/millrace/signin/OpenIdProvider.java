@@ -40,7 +40,7 @@ public final class OpenIdProvider {
   private static final String DUMMY_VALUE = "test";
 
   /// The OAuth errors that concern the client or the provider, rather than a code or token.
-  private static final Set<String> NOT_ABOUT_GRANT =
+  private static final Set<String> CLIENT_OR_PROVIDER_ERRORS =
       Set.of(
           "invalid_client",
           "unauthorized_client",
@@ -91,17 +91,17 @@ public final class OpenIdProvider {
 
   /// Normalizes an issuer URL to the form in [ExternalPerson], because users add or omit the
   /// trailing slash.
-  public static String normalIssuer(String issuer) {
+  public static String normalizeIssuer(String issuer) {
     return issuer.replaceFirst("/$", "");
   }
 
   public String issuer() {
-    return normalIssuer(settings.text(SignInKey.OIDC_ISSUER));
+    return normalizeIssuer(settings.text(SignInKey.OIDC_ISSUER));
   }
 
   private Fields discover() {
     Fields found = calls.get(issuer() + "/.well-known/openid-configuration", Map.of());
-    if (!normalIssuer(found.text("issuer")).equals(issuer())) {
+    if (!normalizeIssuer(found.text("issuer")).equals(issuer())) {
       throw ProviderFailures.of(
           "provider " + issuer(),
           "it reports its issuer as '" + found.text("issuer") + "'",
@@ -140,13 +140,13 @@ public final class OpenIdProvider {
   private void verifyClientCredentials(String redirectUri) {
     Map<String, String> form = codeForm(DUMMY_VALUE, redirectUri, DUMMY_VALUE);
     Response response = post(TOKEN_ENDPOINT, form);
-    boolean proved =
+    boolean clientAccepted =
         response.error().equals(INVALID_GRANT)
             || (mayBeGrantError(response)
                 && (differs(response, post(TOKEN_ENDPOINT, refreshForm(DUMMY_VALUE)))
                     || (settings.has(SignInKey.OIDC_CLIENT_SECRET)
                         && differs(response, post(TOKEN_ENDPOINT, form, DUMMY_VALUE)))));
-    if (!proved) {
+    if (!clientAccepted) {
       throw clientRefused(
           response.fields(),
           "that " + Text.printable(redirectUri) + " is a redirect URI of the client");
@@ -154,7 +154,7 @@ public final class OpenIdProvider {
   }
 
   private static boolean mayBeGrantError(Response response) {
-    return response.status() == 400 && !NOT_ABOUT_GRANT.contains(response.error());
+    return response.status() == 400 && !CLIENT_OR_PROVIDER_ERRORS.contains(response.error());
   }
 
   /// Whether a control request got a different error. A rate-limit response proves nothing.
@@ -166,7 +166,7 @@ public final class OpenIdProvider {
   ///
   /// @param offline whether to request a refresh token that outlives the session at the provider
   public String authorizationUrl(String redirectUri, String seed, boolean offline) {
-    Map<String, String> query = request(seed);
+    Map<String, String> query = scopeAndChallenge(seed);
     query.put("response_type", "code");
     query.put("client_id", clientId);
     query.put("redirect_uri", redirectUri);
@@ -219,9 +219,9 @@ public final class OpenIdProvider {
         response.number("refresh_expires_in", 0) > 0 && !response.text("scope").contains(OFFLINE);
     var person = person(withUserInfo(claims, response));
     var refreshToken = refreshTokenOf(response);
-    boolean lasting =
+    boolean outlivesSession =
         refreshToken.isPresent() && !endsWithSession && (listsOfflineAccess() || isGoogle());
-    return new Grant(person, lasting ? refreshToken : Optional.empty());
+    return new Grant(person, outlivesSession ? refreshToken : Optional.empty());
   }
 
   /// Uses a refresh token to ask whether the provider still accepts its user.
@@ -269,9 +269,10 @@ public final class OpenIdProvider {
           ErrorCode.UNAUTHENTICATED,
           "sign-in: the provider doesn't support the device flow: create a token in the console, under My account");
     }
-    Fields response = requireSuccess(post(DEVICE_ENDPOINT, request(seed)).fields());
+    Fields response = requireSuccess(post(DEVICE_ENDPOINT, scopeAndChallenge(seed)).fields());
     String url =
-        response.first("verification_uri_complete", "verification_uri", "verification_url");
+        response.firstNonEmptyText(
+            "verification_uri_complete", "verification_uri", "verification_url");
     return new DeviceCode(
         response.text("device_code"),
         response.text("user_code"),
@@ -303,13 +304,13 @@ public final class OpenIdProvider {
   }
 
   /// Verifies a token that a program obtained directly from the provider, and returns its person.
-  public OpenIdPerson ofWebToken(String token) {
+  public OpenIdPerson verifyWebToken(String token) {
     List<String> audiences = new ArrayList<>(settings.list(SignInKey.OIDC_AUDIENCES));
     audiences.add(clientId);
     return person(verify(token, audiences));
   }
 
-  private Map<String, String> request(String seed) {
+  private Map<String, String> scopeAndChallenge(String seed) {
     return new HashMap<>(
         Map.of(
             "scope",
@@ -386,7 +387,7 @@ public final class OpenIdProvider {
   }
 
   private static String reason(Fields response) {
-    return Text.printable(response.first("error_description", "error"));
+    return Text.printable(response.firstNonEmptyText("error_description", "error"));
   }
 
   private Fields idToken(Fields response) {

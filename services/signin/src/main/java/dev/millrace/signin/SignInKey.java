@@ -193,15 +193,15 @@ public enum SignInKey {
   private final Type type;
   private final String values;
   private final String label;
-  private final String sentence;
+  private final String helpText;
 
   /// @param values the default. For a choice, the other values follow, each after a `|`
-  SignInKey(String path, Type type, String values, String label, String sentence) {
+  SignInKey(String path, Type type, String values, String label, String helpText) {
     this.path = path;
     this.type = type;
     this.values = values;
     this.label = label;
-    this.sentence = sentence;
+    this.helpText = helpText;
   }
 
   public static Optional<SignInKey> ofPath(String path) {
@@ -239,6 +239,6 @@ public enum SignInKey {
   }
 
   public String helpText() {
-    return sentence;
+    return helpText;
   }
 }

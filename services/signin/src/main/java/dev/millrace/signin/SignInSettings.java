@@ -56,7 +56,7 @@ public final class SignInSettings {
   }
 
   /// The values that differ from their defaults.
-  public Map<SignInKey, String> changed() {
+  public Map<SignInKey, String> nonDefaultValues() {
     return values;
   }
 
@@ -78,7 +78,7 @@ public final class SignInSettings {
 
   /// Returns a TLS context that trusts the CA certificates in a setting, or empty to use the
   /// standard authorities.
-  Optional<SSLContext> trust(SignInKey key) {
+  Optional<SSLContext> tlsContext(SignInKey key) {
     return has(key) ? Optional.of(trustOf(text(key)).orElseThrow()) : Optional.empty();
   }
 

@@ -101,8 +101,8 @@ final class WebTokens {
   }
 
   private List<JWK> select(JWKSelector selector) {
-    List<JWK> known = selector.select(keys.get(KEY_CACHE_LIFETIME));
-    return known.isEmpty() ? selector.select(keys.get(MIN_KEY_REFETCH_INTERVAL)) : known;
+    List<JWK> cached = selector.select(keys.get(KEY_CACHE_LIFETIME));
+    return cached.isEmpty() ? selector.select(keys.get(MIN_KEY_REFETCH_INTERVAL)) : cached;
   }
 
   static MillraceException refusal(String why) {

@@ -74,7 +74,7 @@ public record CatalogConfig(
   }
 
   /// Returns this configuration with a listener for changes.
-  public CatalogConfig notifying(Runnable listener) {
+  public CatalogConfig withListener(Runnable listener) {
     return with(voters, listener);
   }
 

@@ -15,15 +15,15 @@ public interface Credentials {
   /// Creates a join token. Only a hash of its secret is stored.
   ///
   /// @return the token text to pass to `millrace up --join`
-  String create(Set<Role> roles, int uses, Duration lifetime);
+  String createJoinToken(Set<Role> roles, int uses, Duration lifetime);
 
   /// The tokens that can still be used.
-  List<TokenInfo> list();
+  List<TokenInfo> joinTokens();
 
   /// Revokes a join token.
   ///
   /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT if there is no such token
-  void revoke(String id);
+  void revokeJoinToken(String id);
 
   /// Creates a client key. Only its public half is stored.
   ///

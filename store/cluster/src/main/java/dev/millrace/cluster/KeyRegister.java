@@ -10,7 +10,7 @@ public interface KeyRegister {
 
   /// Confirms that this node is still the leader, and returns the key in use. Afterwards, an
   /// earlier [#useKey] call that failed with an unknown outcome can no longer take effect.
-  KeyFingerprint settledKey();
+  KeyFingerprint confirmedKeyInUse();
 
   /// Records a new master key. This revokes all join tokens and client keys, because someone with
   /// the old key could have created them.

@@ -19,7 +19,7 @@ public interface MemberRegistry {
 
   /// Whether more than half of the storage nodes disappeared at the same time and are still lost.
   /// This is treated as a network fault, and no repair is started.
-  boolean networkFault();
+  boolean suspectsNetworkFault();
 
   /// Which nodes can't reach each other. Does not block.
   default Partitions partitions() {

@@ -129,7 +129,7 @@ public final class OpenVolumes implements VolumeLeases {
     }
 
     @Override
-    public List<Volume> more(Set<NodeId> avoid) {
+    public List<Volume> fetchVolumes(Set<NodeId> avoid) {
       List<Volume> known = lookedUp ? List.of() : reopenListedVolumes();
       lookedUp = true;
       return known.isEmpty() ? List.of(createVolume(avoid)) : known;
@@ -176,14 +176,14 @@ public final class OpenVolumes implements VolumeLeases {
     private Volume createVolume(Set<NodeId> avoid) {
       List<PlacementCandidate> candidates = new ArrayList<>();
       nodes.forEach((id, node) -> {
-        long room =
+        long freeBytes =
             disks(node).stream()
                 .mapToLong(disk -> disk.freeBytes() - disk.headRoomBytes())
                 .max()
                 .orElse(0);
-        candidates.add(new PlacementCandidate(id, id.toString(), room));
+        candidates.add(new PlacementCandidate(id, id.toString(), freeBytes));
       });
-      if (candidates.stream().allMatch(candidate -> candidate.roomBytes() == 0)) {
+      if (candidates.stream().allMatch(candidate -> candidate.usableBytes() == 0)) {
         refuseAbsentDisks();
       }
       List<NodeId> members = VolumePlacement.place(candidates, policy, avoid, random);
@@ -224,7 +224,7 @@ public final class OpenVolumes implements VolumeLeases {
   /// Stops using a volume after a write to it failed. If the volume is full or its disk accepts no
   /// writes, it is also sealed. Otherwise it may recover, and is reused after the next restart.
   @Override
-  public void report(VolumeLease lease, NodeId member, ErrorCode reason) {
+  public void reportFailure(VolumeLease lease, NodeId member, ErrorCode reason) {
     Volume volume = lease.volume();
     VolumePool pool = pools.get(volume.policy());
     if (pool == null || !pool.remove(volume)) {

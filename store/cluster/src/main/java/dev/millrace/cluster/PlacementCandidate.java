@@ -6,6 +6,6 @@ import dev.millrace.model.NodeId;
 ///
 /// @param failureDomain the group of nodes that could fail together with this node, such as a
 ///   machine or a rack
-/// @param roomBytes the free space on the node's best disk, excluding the space that must stay free
-///   (`storage.head-room`), or 0 if the node accepts no writes
-record PlacementCandidate(NodeId node, String failureDomain, long roomBytes) {}
+/// @param usableBytes the free space on the node's best disk, excluding the space that must stay
+///   free (`storage.head-room`), or 0 if the node accepts no writes
+record PlacementCandidate(NodeId node, String failureDomain, long usableBytes) {}

@@ -30,7 +30,7 @@ import java.util.random.RandomGenerator;
 public final class VolumePlacement {
   /// A node with less free space than this gets no new volumes, because the space is better kept
   /// for its existing volumes.
-  public static final long MIN_ROOM_BYTES = 64 * ByteUnits.MIB;
+  public static final long MIN_FREE_BYTES = 64 * ByteUnits.MIB;
 
   private record WeightedDraw<N>(N node, double logarithm) {}
 
@@ -46,14 +46,14 @@ public final class VolumePlacement {
       RandomGenerator random) {
     int memberCount = policy.members();
     List<PlacementCandidate> draws =
-        shuffleByFreeSpace(candidates, PlacementCandidate::roomBytes, random);
+        shuffleByFreeSpace(candidates, PlacementCandidate::usableBytes, random);
     if (draws.size() < memberCount) {
       throw new MillraceException(
           ErrorCode.DISK_FULL,
           "volume for %s: too little space: it needs %s free in addition to the reserved space (storage.head-room) on %s, and "
                   .formatted(
                       policy,
-                      ByteUnits.format(MIN_ROOM_BYTES),
+                      ByteUnits.format(MIN_FREE_BYTES),
                       memberCount == 1 ? "one node" : memberCount + " nodes")
               + switch (draws.size()) {
                 case 0 -> "no node has it";
@@ -72,9 +72,9 @@ public final class VolumePlacement {
     for (N node : nodes) {
       // Draw for every node, so that one node's lack of space doesn't change the others' draws.
       double uniform = 1 - random.nextDouble();
-      long room = roomBytes.applyAsLong(node);
-      if (room >= MIN_ROOM_BYTES) {
-        draws.add(new WeightedDraw<>(node, Math.log(uniform) / room));
+      long freeBytes = roomBytes.applyAsLong(node);
+      if (freeBytes >= MIN_FREE_BYTES) {
+        draws.add(new WeightedDraw<>(node, Math.log(uniform) / freeBytes));
       }
     }
     draws.sort(Comparator.comparingDouble(draw -> -draw.logarithm()));

@@ -28,7 +28,7 @@ final class VolumePool {
     /// Returns at least one more open volume.
     ///
     /// @param avoid the nodes that the volumes should not use
-    List<Volume> more(Set<NodeId> avoid);
+    List<Volume> fetchVolumes(Set<NodeId> avoid);
   }
 
   private final Supply supply;
@@ -109,7 +109,7 @@ final class VolumePool {
   private Volume supply(Set<NodeId> avoid) {
     List<Volume> more = List.of();
     try {
-      more = supply.more(avoid);
+      more = supply.fetchVolumes(avoid);
       return more.getFirst();
     } finally {
       lock.lock();

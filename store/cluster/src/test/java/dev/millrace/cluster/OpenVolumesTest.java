@@ -105,8 +105,8 @@ final class OpenVolumesTest {
     for (ErrorCode reason : List.of(ErrorCode.VOLUME_FULL, ErrorCode.IO_ERROR)) {
       VolumeLease lease = volumes.open(ONE, Set.of());
       NodeId member = lease.volume().members().getFirst();
-      volumes.report(lease, member, reason);
-      volumes.report(lease, member, reason);
+      volumes.reportFailure(lease, member, reason);
+      volumes.reportFailure(lease, member, reason);
       assertThat(volumes.open(ONE, Set.of()).volume()).isNotEqualTo(lease.volume());
     }
     assertThat(rows())
@@ -134,7 +134,7 @@ final class OpenVolumesTest {
     VolumeLease first = volumes.open(ONE, Set.of());
     nodes.full(true);
     assertThat(volumes.open(ONE, Set.of()).volume()).isEqualTo(first.volume());
-    volumes.report(first, nodes.node(1).node(), ErrorCode.VOLUME_FULL);
+    volumes.reportFailure(first, nodes.node(1).node(), ErrorCode.VOLUME_FULL);
     assertThatThrownBy(() -> volumes.open(ONE, Set.of()))
         .isInstanceOfSatisfying(
             MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DISK_FULL));

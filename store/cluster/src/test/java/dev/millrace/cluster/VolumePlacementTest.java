@@ -46,7 +46,7 @@ final class VolumePlacementTest {
       int wanted = policy.members();
       List<PlacementCandidate> able =
           cluster.values().stream()
-              .filter(c -> c.roomBytes() >= VolumePlacement.MIN_ROOM_BYTES)
+              .filter(c -> c.usableBytes() >= VolumePlacement.MIN_FREE_BYTES)
               .toList();
       List<NodeId> chosen;
       try {

@@ -80,17 +80,17 @@ public final class ActiveReads implements ChunkReaders {
   }
 
   @Override
-  public Set<ChunkId> among(List<ChunkId> chunks) {
+  public Set<ChunkId> neededAmong(List<ChunkId> chunks) {
     List<List<Extent>> needed = new ArrayList<>();
     running.forEach(reader -> needed.add(reader.extents));
     synchronized (this) {
       dropExpired();
       retained.values().forEach(entry -> needed.add(entry.extents()));
     }
-    Set<ChunkId> asked = new HashSet<>(chunks);
+    Set<ChunkId> candidates = new HashSet<>(chunks);
     Set<ChunkId> found = new HashSet<>();
-    needed.forEach(
-        extents -> extents.stream().map(Extent::chunk).filter(asked::contains).forEach(found::add));
+    needed.forEach(extents ->
+        extents.stream().map(Extent::chunk).filter(candidates::contains).forEach(found::add));
     return found;
   }
 

@@ -27,7 +27,7 @@ final class CachedParts {
   }
 
   /// Returns, for each node, the first frame of each part of the chunk that it has cached.
-  Map<NodeId, List<Integer>> of(ChunkId chunk) {
+  Map<NodeId, List<Integer>> firstFramesByNode(ChunkId chunk) {
     Map<NodeId, List<Integer>> frames = new TreeMap<>();
     nodes
         .getOrDefault(chunk, Map.of())

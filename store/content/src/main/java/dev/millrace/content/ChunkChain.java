@@ -59,7 +59,7 @@ final class ChunkChain {
     List<NodeId> order = order();
     for (int round = chunk.fill().isComplete() ? 2 : 1; round <= 3; round++) {
       List<MemberFailure> failures = sendRound(order, round < 3 && !volume.striped());
-      var _ = chunk.awaitWhole(); // Throws if the writer gave up: no member is at fault.
+      var _ = chunk.awaitEncrypted(); // Throws if the writer gave up: no member is at fault.
       if (!failures.isEmpty() || order.stream().noneMatch(this::stillNeedsChunk)) {
         return failures;
       }
@@ -74,14 +74,14 @@ final class ChunkChain {
   private List<NodeId> order() {
     List<NodeId> ring = new ArrayList<>(volume.members());
     Collections.sort(ring);
-    int turn = replicaWriter.nextTurn();
-    if (turn % REVERSED_ONE_IN == REVERSED_ONE_IN - 1) {
+    int chainNumber = replicaWriter.nextTurn();
+    if (chainNumber % REVERSED_ONE_IN == REVERSED_ONE_IN - 1) {
       Collections.reverse(ring);
     }
-    Collections.rotate(ring, turn);
+    Collections.rotate(ring, chainNumber);
     NodeId nearest = Collections.min(ring, Comparator.comparing(nodes::reachability));
     Collections.rotate(ring, -ring.indexOf(nearest));
-    Set<NodeId> slow = latencies.slow(Clock.system().nanoTime());
+    Set<NodeId> slow = latencies.slowMembers(Clock.system().nanoTime());
     record Rank(NodeId member, Reachability reach, boolean slow) {}
     return ring.stream()
         .map(member -> new Rank(member, nodes.reachability(member), slow.contains(member)))
@@ -139,7 +139,7 @@ final class ChunkChain {
   private Outcome put(
       NodeId member, Optional<NodeId> source, CompletableFuture<Optional<NodeId>> nextSource) {
     OutgoingChunk.Part part = chunk.part(volume, volume.members().indexOf(member));
-    part.awaitBeginning();
+    part.awaitFirstFrame();
     replicaWriter.call(
         volume,
         member,
@@ -152,7 +152,7 @@ final class ChunkChain {
     Outcome outcome = outcomes.getOrDefault(member, Outcome.DECLINED);
     if (outcome == Outcome.UNSUPPORTED) {
       nextSource.complete(source);
-      part.lendWhole(whole ->
+      part.withCompletePart(whole ->
           replicaWriter.call(
               volume, member, timeoutNanos, (chunks, context) -> chunks.put(context, whole)));
     }

@@ -34,7 +34,7 @@ final class ChunkFill {
     return frames;
   }
 
-  synchronized void grewTo(int count) {
+  synchronized void setReadyFrames(int count) {
     readyFrames = count;
     lastProgressNanos = Clock.system().nanoTime();
     notifyAll();

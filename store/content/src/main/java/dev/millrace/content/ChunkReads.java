@@ -43,10 +43,10 @@ final class ChunkReads {
   }
 
   /// Whether a full copy of the chunk is believed to be on this process's own disks.
-  boolean isHere(ChunkId chunk) {
-    Volume row = rows.volume(chunk.volume());
-    return !row.striped()
-        && row.members().stream()
+  boolean hasLocalCopy(ChunkId chunk) {
+    Volume volume = rows.volume(chunk.volume());
+    return !volume.striped()
+        && volume.members().stream()
             .map(nodes::reachability)
             .anyMatch(reach ->
                 reach == StorageNodes.Reachability.SELF
@@ -54,8 +54,8 @@ final class ChunkReads {
   }
 
   /// Whether the chunk is read from a disk on the caller's own thread.
-  boolean isDirect(ChunkId chunk) {
-    return !nodes.isCluster() && nodes.allHere(rows.volume(chunk.volume()));
+  boolean readsOnCallerThread(ChunkId chunk) {
+    return !nodes.isCluster() && nodes.allMembersAreSelf(rows.volume(chunk.volume()));
   }
 
   /// Receives the frames that a member returned.
@@ -88,9 +88,9 @@ final class ChunkReads {
     for (boolean first = true; ; first = false) {
       HedgedRead read =
           new HedgedRead(nodes, replicaSelector, pool, request, retries.timeoutNanos());
-      Optional<NodeId> cache = rows.cached(request.run());
-      if (cache.isPresent() && !isHere(request.run().chunk())) {
-        read.prefer(cache.get());
+      Optional<NodeId> cache = rows.nodeWithCachedFrames(request.run());
+      if (cache.isPresent() && !hasLocalCopy(request.run().chunk())) {
+        read.preferCacheNode(cache.get());
       }
       StripeRead stripe = new StripeRead(nodes, replicaSelector, request, retries.timeoutNanos());
       Volume row = rows.volume(volume);
@@ -111,7 +111,7 @@ final class ChunkReads {
           timedOut
               || codes.contains(ErrorCode.BUSY)
               || (first && codes.contains(ErrorCode.UNAVAILABLE));
-      Optional<Duration> pause = retries.failed(Clock.system().paced().nanoTime(), timedOut);
+      Optional<Duration> pause = retries.recordFailure(Clock.system().paced().nanoTime(), timedOut);
       if (!worthRetrying || pause.isEmpty()) {
         throw row.striped()
             ? stripe.failure(row)
@@ -126,7 +126,7 @@ final class ChunkReads {
     boolean temporary = failures.isEmpty(); // No node has the volume at the moment.
     for (MillraceException failure : failures) {
       reasons.append(reasons.isEmpty() ? "" : "; ").append(failure.getMessage());
-      temporary |= mayChange(failure.code());
+      temporary |= isTemporary(failure.code());
     }
     MillraceException result =
         new MillraceException(
@@ -148,7 +148,7 @@ final class ChunkReads {
 
   /// Whether a failure may be temporary, so that the copy could still be good. An I/O error counts
   /// as permanent.
-  static boolean mayChange(ErrorCode code) {
+  static boolean isTemporary(ErrorCode code) {
     return code.kind() == ErrorCode.Kind.RETRYABLE || code == ErrorCode.BUSY;
   }
 }

@@ -180,12 +180,12 @@ public final class ChunkRewriter {
   private static Optional<Group> group(
       StoredVersion version, StoragePolicy policy, Map<VolumeId, Set<StoragePolicy>> volumes) {
     return version.stored().content().extents().stream()
-        .filter(extent -> mustLeave(extent, policy, volumes))
+        .filter(extent -> mustBeRewritten(extent, policy, volumes))
         .findFirst()
         .map(extent -> new Group(policy, extent.chunk()));
   }
 
-  private static boolean mustLeave(
+  private static boolean mustBeRewritten(
       Extent extent, StoragePolicy policy, Map<VolumeId, Set<StoragePolicy>> volumes) {
     return volumes.getOrDefault(extent.chunk().volume(), Set.of()).contains(policy);
   }
@@ -198,7 +198,7 @@ public final class ChunkRewriter {
     List<Extent> extents = version.stored().content().extents();
     List<Integer> indexesToRewrite =
         IntStream.range(0, extents.size())
-            .filter(index -> mustLeave(extents.get(index), policy, volumes))
+            .filter(index -> mustBeRewritten(extents.get(index), policy, volumes))
             .boxed()
             .toList();
     for (int from = 0; from < indexesToRewrite.size(); from += BATCH_CHUNKS) {

@@ -49,9 +49,9 @@ final class ChunkSender {
       // Avoid slow nodes only while no node has failed. The leader avoids either all the listed
       // nodes or none, so listing both could make it choose a failed node again.
       Set<NodeId> avoid =
-          write.avoid().isEmpty() && plainBytes > ReplicaWriter.MAX_DIRECT_BYTES
-              ? replicaWriter.latencies().slow(Clock.system().nanoTime())
-              : write.avoid();
+          write.nodesToAvoid().isEmpty() && plainBytes > ReplicaWriter.MAX_DIRECT_BYTES
+              ? replicaWriter.latencies().slowMembers(Clock.system().nanoTime())
+              : write.nodesToAvoid();
       ChunkAllocator.Placement placement = allocator.placement(sized.position(), avoid);
       ChunkCipher cipher = new ChunkCipher(sized.dataKey(), placement.id(), plainBytes);
       int encryptedBytes = EncryptedChunk.encryptedLength(plainBytes);
@@ -63,14 +63,14 @@ final class ChunkSender {
               cipher);
       List<MemberFailure> failures =
           sized.position().sole()
-              ? replicaWriter.putSole(placement.volume(), chunk, write.timeoutNanos())
+              ? replicaWriter.putSingleChunkFile(placement.volume(), chunk, write.timeoutNanos())
               : replicaWriter.put(placement.volume(), chunk, write.timeoutNanos());
       if (failures.isEmpty()) {
         return new Extent(placement.id(), plainBytes);
       }
       abandonAttempt(placement, failures);
       Waits.pause("write", write.recordFailures(Clock.system().paced().nanoTime(), failures));
-      cipher.decryptInPlace(chunk.awaitWhole().buffer());
+      cipher.decryptInPlace(chunk.awaitEncrypted().buffer());
     }
   }
 
@@ -83,7 +83,7 @@ final class ChunkSender {
           failure.member(),
           failure.code(),
           failure.reason().getMessage());
-      if (ChunkWriteRetries.isReported(failure)) {
+      if (ChunkWriteRetries.shouldReportToLeader(failure)) {
         reasons.put(failure.member(), failure.code());
       }
     }

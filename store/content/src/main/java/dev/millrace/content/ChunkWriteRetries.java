@@ -25,20 +25,20 @@ final class ChunkWriteRetries {
   /// The number of retries after the writer's lease on a volume turns out to be outdated
   /// (`STALE_EPOCH`). A change to the volume isn't a fault, so it doesn't count toward the time
   /// limit. With their pauses, these retries last about 20 seconds.
-  private static final int MAX_OLD_LEASES = 40;
+  private static final int MAX_STALE_LEASES = 40;
 
   private final RetryPolicy retries;
   private final Set<NodeId> avoid = new HashSet<>();
   private int diskFaults;
   private int fullVolumes;
-  private int oldLeases;
+  private int staleLeases;
 
   ChunkWriteRetries(int bytes) {
     this.retries = new RetryPolicy(bytes);
   }
 
   /// The nodes that have failed to store this chunk.
-  Set<NodeId> avoid() {
+  Set<NodeId> nodesToAvoid() {
     return Set.copyOf(avoid);
   }
 
@@ -70,7 +70,7 @@ final class ChunkWriteRetries {
 
   /// Whether a failure should be reported to the leader. A busy member isn't reported, because that
   /// is no reason to seal a volume.
-  static boolean isReported(MemberFailure failure) {
+  static boolean shouldReportToLeader(MemberFailure failure) {
     return Cause.of(failure) != Cause.CHUNK && failure.code() != ErrorCode.BUSY;
   }
 
@@ -85,7 +85,7 @@ final class ChunkWriteRetries {
       if (cause == Cause.CHUNK) {
         throw failure.reason();
       }
-      if (cause == Cause.DISK || (cause == Cause.NODE && isReported(failure))) {
+      if (cause == Cause.DISK || (cause == Cause.NODE && shouldReportToLeader(failure))) {
         avoid.add(failure.member());
       }
       causes.putIfAbsent(cause, failure.reason());
@@ -99,13 +99,13 @@ final class ChunkWriteRetries {
       throw full;
     }
     MillraceException staleLease = causes.remove(Cause.OLD_LEASE);
-    if (staleLease != null && ++oldLeases > MAX_OLD_LEASES) {
+    if (staleLease != null && ++staleLeases > MAX_STALE_LEASES) {
       throw staleLease;
     }
     if (causes.isEmpty()) {
       return staleLease == null ? Duration.ZERO : retries.nextPause();
     }
     boolean timedOut = failures.stream().anyMatch(failure -> failure.code() == ErrorCode.TIMEOUT);
-    return retries.failed(nowNanos, timedOut).orElseThrow(causes.values().iterator()::next);
+    return retries.recordFailure(nowNanos, timedOut).orElseThrow(causes.values().iterator()::next);
   }
 }

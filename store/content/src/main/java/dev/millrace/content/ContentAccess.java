@@ -20,7 +20,7 @@ public interface ContentAccess {
 
   /// Encrypts a chunk's recovery header, which describes the chunk's file so that a lost catalog
   /// can be rebuilt.
-  Bytes header(ChunkId chunk, RecoveryHeader recovery);
+  Bytes encryptRecoveryHeader(ChunkId chunk, RecoveryHeader recovery);
 
   /// Frees unreferenced chunks without waiting for other nodes. The garbage collector later frees
   /// any that remain.

@@ -109,8 +109,8 @@ public final class DirectFiles implements Files {
     return open(ref, range, minDirectBytes);
   }
 
-  private OpenObject open(ObjectRef ref, ByteRange range, long planFromBytes) {
-    return switch (plans.open(ref, range, planFromBytes)) {
+  private OpenObject open(ObjectRef ref, ByteRange range, long minBytesForPlan) {
+    return switch (plans.open(ref, range, minBytesForPlan)) {
       case Plans.Opened.Relayed(OpenObject object) -> object;
       case Plans.Opened.Planned(Plans.ReadPlan plan) ->
           new PlannedObject(

@@ -36,7 +36,7 @@ public final class EncryptedChunks {
 
   /// Creates a standalone instance, for a process that has no other reader or writer.
   public static EncryptedChunks of(Catalog catalog, StorageNodes nodes) {
-    var rows =
+    var volumeMap =
         new VolumeMap(
             id -> catalog.query(new CatalogQuery.GetVolume(id)),
             nodes,
@@ -44,8 +44,8 @@ public final class EncryptedChunks {
             Runnable::run);
     var pool = new BufferPool(BufferPool.MIN_BUDGET_BYTES);
     return new EncryptedChunks(
-        new ChunkReads(rows, nodes, pool),
-        new PresenceCheck(rows, nodes),
+        new ChunkReads(volumeMap, nodes, pool),
+        new PresenceCheck(volumeMap, nodes),
         new ReplicaWriter(nodes),
         pool);
   }

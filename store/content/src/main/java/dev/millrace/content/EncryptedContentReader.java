@@ -74,9 +74,9 @@ final class EncryptedContentReader implements ContentReader {
 
   /// The range of the content that the last read left in [#frame]. A caller that searches the
   /// content makes several reads within one frame, which then has to be fetched only once.
-  private long heldFrom;
+  private long cachedFrameFrom;
 
-  private long heldTo;
+  private long cachedFrameTo;
 
   /// @param ciphers creates the cipher for a chunk, given its id and plaintext size
   EncryptedContentReader(
@@ -114,7 +114,7 @@ final class EncryptedContentReader implements ContentReader {
     boolean direct =
         !extents.isEmpty()
             && position < sizeBytes
-            && reads.isDirect(extents.get(indexAt(position)).chunk());
+            && reads.readsOnCallerThread(extents.get(indexAt(position)).chunk());
     return direct ? DIRECT_STEP_BYTES : ContentReader.super.stepBytes(position);
   }
 
@@ -135,11 +135,11 @@ final class EncryptedContentReader implements ContentReader {
       return;
     }
     if (content instanceof Content.Inline inline) {
-      System.arraycopy(open(inline), (int) position, target, offset, length);
+      System.arraycopy(decryptInline(inline), (int) position, target, offset, length);
       return;
     }
-    if (frame != null && position >= heldFrom && position + length <= heldTo) {
-      System.arraycopy(frame, (int) (position - heldFrom), target, offset, length);
+    if (frame != null && position >= cachedFrameFrom && position + length <= cachedFrameTo) {
+      System.arraycopy(frame, (int) (position - cachedFrameFrom), target, offset, length);
       return;
     }
     byte[] encrypted = pool.acquire(framesSpanned(position, length));
@@ -165,7 +165,7 @@ final class EncryptedContentReader implements ContentReader {
       return;
     }
     if (content instanceof Content.Inline inline) {
-      write(sink, open(inline), (int) position, (int) length);
+      write(sink, decryptInline(inline), (int) position, (int) length);
       return;
     }
     try (Window window = new Window(position, length)) {
@@ -189,12 +189,15 @@ final class EncryptedContentReader implements ContentReader {
       this.piece = piece;
       this.encrypted = encrypted;
       Extent extent = piece.extent();
-      ChunkCipher own =
+      ChunkCipher fetchCipher =
           readAhead && pool.hasPlenty()
               ? ciphers.apply(extent.chunk(), extent.lengthBytes())
               : null;
-      this.plain = own == null ? null : pool.tryAcquire(Size.of(encrypted)).orElse(null);
-      this.outcome = readAhead ? ReadAhead.start(() -> run(own)) : ReadAhead.now(() -> run(own));
+      this.plain = fetchCipher == null ? null : pool.tryAcquire(Size.of(encrypted)).orElse(null);
+      this.outcome =
+          readAhead
+              ? ReadAhead.start(() -> run(fetchCipher))
+              : ReadAhead.runInline(() -> run(fetchCipher));
     }
 
     private Optional<MillraceException> run(@Nullable ChunkCipher decryptor) {
@@ -305,7 +308,9 @@ final class EncryptedContentReader implements ContentReader {
       return fetches.size() < DISK_WINDOW
           || (pool.hasPlenty()
               && fetches.size()
-                  < (reads.isHere(piece.extent().chunk()) ? DECRYPTING_WINDOW : NETWORK_WINDOW));
+                  < (reads.hasLocalCopy(piece.extent().chunk())
+                      ? DECRYPTING_WINDOW
+                      : NETWORK_WINDOW));
     }
 
     @Override
@@ -345,8 +350,8 @@ final class EncryptedContentReader implements ContentReader {
   }
 
   /// Runs the decryption, and returns false if the prefetched frames fail authentication.
-  private static boolean decryptsCleanly(Runnable opening) {
-    return Failures.tolerating(ErrorCode.CORRUPT_DATA, opening);
+  private static boolean decryptsCleanly(Runnable decryption) {
+    return Failures.tolerating(ErrorCode.CORRUPT_DATA, decryption);
   }
 
   /// The unit of one fetch: a byte range within one extent, which determines the frames to read.
@@ -411,13 +416,13 @@ final class EncryptedContentReader implements ContentReader {
 
   /// Returns the [#frame] buffer for reuse, and invalidates the range that it held.
   private byte[] frame() {
-    heldTo = heldFrom;
-    byte[] there = frame;
-    if (there == null) {
-      there = new byte[(int) Math.min(Limits.FRAME_BYTES, sizeBytes)];
-      frame = there;
+    cachedFrameTo = cachedFrameFrom;
+    byte[] buffer = frame;
+    if (buffer == null) {
+      buffer = new byte[(int) Math.min(Limits.FRAME_BYTES, sizeBytes)];
+      frame = buffer;
     }
-    return there;
+    return buffer;
   }
 
   /// Decrypts whole frames directly into the target, and partial frames by way of [#frame].
@@ -438,8 +443,8 @@ final class EncryptedContentReader implements ContentReader {
         byte[] plain = frame();
         decryptor.decryptFrame(number, encrypted, encryptedAt, plain, 0);
         System.arraycopy(plain, from - start, target, targetAt, to - from);
-        heldFrom = starts[piece.index()] + start;
-        heldTo = heldFrom + size;
+        cachedFrameFrom = starts[piece.index()] + start;
+        cachedFrameTo = cachedFrameFrom + size;
       }
     }
   }
@@ -472,7 +477,7 @@ final class EncryptedContentReader implements ContentReader {
     }
   }
 
-  private byte[] open(Content.Inline inline) {
+  private byte[] decryptInline(Content.Inline inline) {
     byte[] plain = new byte[(int) sizeBytes];
     ChunkCipher decryptor = ciphers.apply(inline.sealedAs(), plain.length);
     byte[] encrypted = inline.sealed().toArray();

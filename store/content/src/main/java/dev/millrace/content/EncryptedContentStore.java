@@ -81,7 +81,7 @@ public final class EncryptedContentStore implements ContentStore {
     }
 
     @Override
-    public Bytes header(ChunkId chunk, RecoveryHeader recovery) {
+    public Bytes encryptRecoveryHeader(ChunkId chunk, RecoveryHeader recovery) {
       return new RecoveryCodec(keys).encrypt(chunk, recovery);
     }
 
@@ -223,7 +223,7 @@ public final class EncryptedContentStore implements ContentStore {
     return transfers;
   }
 
-  Bytes reveal(WrappedKey key) {
+  Bytes unwrappedKeyBytes(WrappedKey key) {
     return keys.unwrap(key).reveal();
   }
 
@@ -246,7 +246,7 @@ public final class EncryptedContentStore implements ContentStore {
   }
 
   /// The peak buffer memory in use so far.
-  public long buffersMostLentBytes() {
+  public long peakBuffersLentBytes() {
     return pool.mostLentBytes();
   }
 }

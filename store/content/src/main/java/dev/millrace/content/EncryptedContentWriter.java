@@ -106,7 +106,7 @@ final class EncryptedContentWriter implements ContentWriter {
         expectedBytes == 0 || sentBytes + filledBytes + length <= expectedBytes,
         "more than the %d bytes that were promised",
         expectedBytes);
-    inFlight.throwFailure();
+    inFlight.throwIfFailed();
     for (int from = offset, end = offset + length; from < end; ) {
       byte[] target = bufferWithSpace(end - from);
       int inFrame = filledBytes % Limits.FRAME_BYTES;
@@ -209,7 +209,7 @@ final class EncryptedContentWriter implements ContentWriter {
             parts.pool().release(sized.buffer());
           }
         };
-    inFlight.begin();
+    inFlight.awaitCapacity();
     inFlight.send(sized, release);
     return release;
   }
@@ -235,7 +235,7 @@ final class EncryptedContentWriter implements ContentWriter {
       ChunkFill fill = earlyChunk.sized().fill();
       int ready = Math.min(filledBytes / Limits.FRAME_BYTES, fill.frames() - 1);
       if (ready * Limits.FRAME_BYTES > digestedBytes) {
-        digest(target, ready * Limits.FRAME_BYTES, () -> fill.grewTo(ready));
+        digest(target, ready * Limits.FRAME_BYTES, () -> fill.setReadyFrames(ready));
       }
     } else if (md5 != null
         && filledBytes - digestedBytes >= DIGEST_STEP_BYTES
@@ -269,7 +269,7 @@ final class EncryptedContentWriter implements ContentWriter {
       if (md5 != null) {
         md5.update(full, 0, filledBytes);
       }
-      sized.fill().grewTo(sized.fill().frames());
+      sized.fill().setReadyFrames(sized.fill().frames());
       send(sized).run();
     } else {
       Runnable release = earlyChunk == null ? send(sized) : endEarly(earlyChunk);
@@ -278,7 +278,7 @@ final class EncryptedContentWriter implements ContentWriter {
           filledBytes,
           () -> {
             release.run();
-            sized.fill().grewTo(sized.fill().frames());
+            sized.fill().setReadyFrames(sized.fill().frames());
           });
     }
     buffer = null;
@@ -309,7 +309,7 @@ final class EncryptedContentWriter implements ContentWriter {
         dispatch(held, true, lastPiece);
       }
 
-      Manifest manifest = inFlight.join();
+      Manifest manifest = inFlight.awaitManifest();
       Check.that(
           manifest.sizeBytes() == sentBytes, "%d bytes of %d", manifest.sizeBytes(), sentBytes);
       end();
@@ -326,9 +326,9 @@ final class EncryptedContentWriter implements ContentWriter {
     if (md5 != null) {
       md5.update(held, 0, size);
     }
-    ChunkId sealedAs = ChunkCipher.inlineId(parts.ids().random64());
-    int encrypted = new ChunkCipher(dataKey, sealedAs, size).encryptInPlace(held);
-    Content content = new Content.Inline(sealedAs, Bytes.copyOf(held, 0, encrypted));
+    ChunkId inlineId = ChunkCipher.inlineId(parts.ids().random64());
+    int encrypted = new ChunkCipher(dataKey, inlineId, size).encryptInPlace(held);
+    Content content = new Content.Inline(inlineId, Bytes.copyOf(held, 0, encrypted));
     buffer = null;
     parts.pool().release(held);
     end();

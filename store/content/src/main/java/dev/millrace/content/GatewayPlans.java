@@ -131,11 +131,15 @@ public final class GatewayPlans implements Plans {
             .distinct()
             .map(rows::volume)
             .map(volume ->
-                holders(volume, Access.toAll(Access.Operation.READ, volume.id(), volume.epoch())))
+                holders(
+                    volume, Access.toAllChunks(Access.Operation.READ, volume.id(), volume.epoch())))
             .toList();
     store.retain(version); // Renewals are the only sign of this reader.
     return new Plans.ReadPlan(
-        ObjectInfo.of(version), store.reveal(version.stored().readableKey()), extents, volumes);
+        ObjectInfo.of(version),
+        store.unwrappedKeyBytes(version.stored().readableKey()),
+        extents,
+        volumes);
   }
 
   private void refuseUnderTls() {
@@ -181,13 +185,13 @@ public final class GatewayPlans implements Plans {
   @Override
   public Plans.WritePlan write(PutRequest request) {
     refuseUnderTls();
-    VersionWriteSpec writeSpec = files.order(request);
+    VersionWriteSpec writeSpec = files.prepareWrite(request);
     Id128 id = ids.timeOrdered();
     writes.put(
         id, new Write(request, writeSpec, store.allocator(writeSpec), new ConcurrentHashMap<>()));
     return new Plans.WritePlan(
         id,
-        store.reveal(writeSpec.dataKey()),
+        store.unwrappedKeyBytes(writeSpec.dataKey()),
         nodes.addresses().entrySet().stream()
             .filter(node -> !isUnresponsive(node.getKey()))
             .map(Map.Entry::getValue)
@@ -234,7 +238,7 @@ public final class GatewayPlans implements Plans {
     List<IssuedPlacement> chunks = takeAll(write);
     Manifest manifest;
     try {
-      requireWhole(plan, write.request(), chunks);
+      requireCompleteFile(plan, write.request(), chunks);
       manifest = write.allocator().manifest(extents(chunks));
     } catch (MillraceException e) {
       write.allocator().free(extents(chunks));
@@ -247,9 +251,10 @@ public final class GatewayPlans implements Plans {
             manifest.sizeBytes(), Optional.of(md5), new Content.Chunked(manifest)));
   }
 
-  private static void requireWhole(Id128 plan, PutRequest request, List<IssuedPlacement> chunks) {
+  private static void requireCompleteFile(
+      Id128 plan, PutRequest request, List<IssuedPlacement> chunks) {
     long size = chunks.stream().mapToLong(issued -> issued.position().plainBytes()).sum();
-    if (!isWhole(chunks) || request.expectedBytes().orElse(size) != size) {
+    if (!formContiguousFile(chunks) || request.expectedBytes().orElse(size) != size) {
       throw new MillraceException(
           ErrorCode.INCOMPLETE_BODY,
           "plan %s: its chunks are not the whole file, nothing was stored: send it again"
@@ -273,7 +278,7 @@ public final class GatewayPlans implements Plans {
         .toList();
   }
 
-  private static boolean isWhole(List<IssuedPlacement> chunks) {
+  private static boolean formContiguousFile(List<IssuedPlacement> chunks) {
     long offset = 0;
     for (int i = 0; i < chunks.size(); i++) {
       ChunkPosition position = chunks.get(i).position();

@@ -60,7 +60,7 @@ final class HedgedRead {
   }
 
   /// Tries a caching node before the volume's members, unless that node has failed recently.
-  void prefer(NodeId cache) {
+  void preferCacheNode(NodeId cache) {
     if (!replicaSelector.isUnreliable(cache, clock.nanoTime())) {
       untriedMembers.addFirst(cache);
     }
@@ -102,23 +102,23 @@ final class HedgedRead {
   /// Waits until an attempt ends, and starts another one whenever the newest is late.
   private Attempt awaitEnd(Volume volume) throws InterruptedException {
     Attempt done = ended.poll();
-    long leastNanos = 0;
+    long minWaitNanos = 0;
     while (done == null && !untriedMembers.isEmpty()) {
       Attempt newest = running.getLast();
       done =
           ended.poll(
-              Math.max(leastNanos, replicaSelector.hedgeNanos(newest.member)),
+              Math.max(minWaitNanos, replicaSelector.hedgeDelayNanos(newest.member)),
               TimeUnit.NANOSECONDS);
       if (done == null) {
         Optional<byte[]> spare =
-            replicaSelector.takeHedge(newest.member, newest.context.progress().silentNanos())
+            replicaSelector.tryAcquireHedge(newest.member, newest.context.progress().silentNanos())
                 ? pool.tryAcquire(BufferPool.Size.of(request.run().frameCount()))
                 : Optional.empty();
         if (spare.isPresent()) {
-          request.tally().hedged();
+          request.tally().recordHedge();
           start(volume, spare.get(), true);
         } else {
-          leastNanos = ReplicaSelector.SHORTEST_HEDGE_NANOS;
+          minWaitNanos = ReplicaSelector.SHORTEST_HEDGE_NANOS;
         }
       }
     }
@@ -148,7 +148,7 @@ final class HedgedRead {
       failed(done, e);
       return false;
     }
-    request.tally().delivered(done.member, done.length);
+    request.tally().recordDelivery(done.member, done.length);
     return true;
   }
 
@@ -156,8 +156,8 @@ final class HedgedRead {
     if (reason.code() == ErrorCode.INTERRUPTED) {
       throw reason;
     }
-    if (ChunkReads.mayChange(reason.code())) {
-      replicaSelector.failed(attempt.member, clock.nanoTime());
+    if (ChunkReads.isTemporary(reason.code())) {
+      replicaSelector.recordFailure(attempt.member, clock.nanoTime());
     }
     LOG.warn(
         "event=copy-bad chunk={} frame={} node={} code={} reason=\"{}\"",
@@ -216,7 +216,7 @@ final class HedgedRead {
       } catch (RuntimeException | Error e) {
         failure = e;
       } finally {
-        replicaSelector.ended(member);
+        replicaSelector.recordEnd(member);
         ended.add(this);
       }
     }

@@ -55,19 +55,19 @@ final class InFlightChunks {
   }
 
   /// Waits until another chunk may be sent.
-  void begin() {
+  void awaitCapacity() {
     allocator.check();
     lock.lock();
     try {
       awaitAtMost(MAX_IN_FLIGHT - 1);
-      throwFailure();
+      throwIfFailed();
       inFlight++;
     } finally {
       lock.unlock();
     }
   }
 
-  /// Sends a chunk as it becomes ready. Call [#begin] first.
+  /// Sends a chunk as it becomes ready. Call [#awaitCapacity] first.
   ///
   /// @param releaseBuffer runs when the buffer is no longer used
   void send(ChunkSender.SizedChunk sized, Runnable releaseBuffer) {
@@ -83,22 +83,22 @@ final class InFlightChunks {
         .name("millrace-send")
         .start(() -> {
           Extent extent = null;
-          MillraceException fault = null;
+          MillraceException error = null;
           try {
             sized.fill().await(sized.early() ? 1 : sized.fill().frames());
-            throwFailure();
+            throwIfFailed();
             extent = sender.send(sized);
           } catch (MillraceException e) {
-            fault = e;
+            error = e;
           } catch (RuntimeException e) {
-            fault =
+            error =
                 new MillraceException(
                     ErrorCode.BUG, "chunk: could not be sent (" + e + "): report it", e);
           } finally {
             releaseBuffer.run();
             // Report even an Error, or the writer would wait forever.
             recordOutcome(
-                index, extent, extent == null && fault == null ? senderDiedError() : fault);
+                index, extent, extent == null && error == null ? senderDiedError() : error);
           }
         });
   }
@@ -112,12 +112,12 @@ final class InFlightChunks {
   }
 
   private void recordOutcome(
-      int index, @Nullable Extent extent, @Nullable MillraceException fault) {
+      int index, @Nullable Extent extent, @Nullable MillraceException error) {
     lock.lock();
     try {
       extents.set(index, extent);
       if (failure == null) {
-        failure = fault;
+        failure = error;
       }
       inFlight--;
       changed.signalAll();
@@ -129,7 +129,7 @@ final class InFlightChunks {
   /// Checks that no chunk has failed.
   ///
   /// @throws MillraceException the first chunk's failure, if any has failed
-  void throwFailure() {
+  void throwIfFailed() {
     lock.lock();
     try {
       if (failure != null) {
@@ -147,7 +147,7 @@ final class InFlightChunks {
     try {
       int before = inFlight;
       awaitAtMost(Math.max(0, before - 1));
-      throwFailure();
+      throwIfFailed();
       return before > 0;
     } finally {
       lock.unlock();
@@ -155,11 +155,11 @@ final class InFlightChunks {
   }
 
   /// Waits until all chunks are stored, and returns their manifest.
-  Manifest join() {
+  Manifest awaitManifest() {
     lock.lock();
     try {
       awaitAtMost(0);
-      throwFailure();
+      throwIfFailed();
       List<Extent> arrived = new ArrayList<>(extents.size());
       for (Extent extent : extents) {
         if (extent == null) {

@@ -58,7 +58,7 @@ final class LeasedChunkAllocator implements ChunkAllocator {
   /// The chunks that were placed with fewer copies than their policy requires.
   private final Map<ChunkId, Shortfall> degraded = new ConcurrentHashMap<>();
 
-  private volatile @Nullable Bucket knownBucket;
+  private volatile @Nullable Bucket cachedBucket;
 
   /// The Raft log's time when the first lease was granted. Only leases in a cluster have this time.
   private volatile OptionalLong leasedMillis = OptionalLong.empty();
@@ -87,22 +87,22 @@ final class LeasedChunkAllocator implements ChunkAllocator {
   }
 
   private Bucket bucket() {
-    Bucket bucket = knownBucket;
+    Bucket bucket = cachedBucket;
     if (bucket == null) {
       bucket = access.bucket(writeSpec.bucket());
-      knownBucket = bucket;
+      cachedBucket = bucket;
     }
     return bucket;
   }
 
   @Override
   public Placement placement(ChunkPosition position, Set<NodeId> avoid) {
-    VolumeLease held = lease(position, avoid);
+    VolumeLease current = lease(position, avoid);
     ChunkId id =
         new ChunkId(
-            held.volume().id().value(),
+            current.volume().id().value(),
             CatalogTag.local(writeSpec.bucket(), parts.ids().random64()));
-    held.shortfall().ifPresent(shortfall -> degraded.put(id, shortfall));
+    current.shortfall().ifPresent(shortfall -> degraded.put(id, shortfall));
     RecoveryHeader recovery =
         new RecoveryHeader(
             writeSpec.bucket(),
@@ -114,7 +114,7 @@ final class LeasedChunkAllocator implements ChunkAllocator {
             position.lastExtent(),
             position.lastPiece(),
             writeSpec.dataKey());
-    return new Placement(id, held.volume(), access.header(id, recovery));
+    return new Placement(id, current.volume(), access.encryptRecoveryHeader(id, recovery));
   }
 
   private synchronized VolumeLease lease(ChunkPosition position, Set<NodeId> avoid) {
@@ -137,10 +137,10 @@ final class LeasedChunkAllocator implements ChunkAllocator {
   /// Whether the next chunk can use the same lease: it hasn't expired, and no member is
   /// unresponsive or to be avoided. A volume that is entirely on this node is never kept, so that
   /// chunks rotate over the disks.
-  private boolean canKeepLease(VolumeLease held, Set<NodeId> avoid) {
-    return !parts.nodes().allHere(held.volume())
-        && Clock.system().nanoTime() - held.untilNanos() < 0
-        && held.volume().members().stream()
+  private boolean canKeepLease(VolumeLease current, Set<NodeId> avoid) {
+    return !parts.nodes().allMembersAreSelf(current.volume())
+        && Clock.system().nanoTime() - current.untilNanos() < 0
+        && current.volume().members().stream()
             .noneMatch(member ->
                 avoid.contains(member)
                     || parts.nodes().reachability(member) == Reachability.SILENT);
@@ -177,7 +177,7 @@ final class LeasedChunkAllocator implements ChunkAllocator {
     VolumeLease ended =
         new VolumeLease(
             placement.volume(), Clock.system().nanoTime(), Optional.empty(), OptionalLong.empty());
-    reasons.forEach((member, reason) -> parts.leases().report(ended, member, reason));
+    reasons.forEach((member, reason) -> parts.leases().reportFailure(ended, member, reason));
     synchronized (this) {
       if (lease != null && lease.volume().equals(placement.volume())) {
         lease = null;

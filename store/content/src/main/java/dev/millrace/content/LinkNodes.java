@@ -50,7 +50,7 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
   private record Scope(NodeId node, ChunkId chunk) {}
 
   private final Map<NodeId, RemoteChunks> services = new HashMap<>();
-  private final Map<VolumeId, Volume> rows = new HashMap<>();
+  private final Map<VolumeId, Volume> volumes = new HashMap<>();
   private final Map<ChunkId, Bytes> keys = new HashMap<>();
   private final CachedParts parts = new CachedParts();
   private final Supplier<LinkPlan> fetchNewPlan;
@@ -98,8 +98,11 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
         chunk.members().stream().map(Plans.Pass::node).filter(services::containsKey).toList();
     // A `Volume` needs at least one member, so use a placeholder if no node is reachable. Requests
     // to it fail at once.
-    List<NodeId> named = members.isEmpty() ? List.of(new NodeId(new Id128(0, 0))) : members;
-    rows.put(id.volume(), new Volume(id.volume(), StoragePolicy.AUTO, named, Volume.State.OPEN, 0));
+    List<NodeId> membersOrPlaceholder =
+        members.isEmpty() ? List.of(new NodeId(new Id128(0, 0))) : members;
+    volumes.put(
+        id.volume(),
+        new Volume(id.volume(), StoragePolicy.AUTO, membersOrPlaceholder, Volume.State.OPEN, 0));
     for (LinkPlan.Cache cache : chunk.caches()) {
       if (services.containsKey(cache.pass().node())) {
         cache.firstFrames().forEach(frame -> parts.add(id, frame, cache.pass().node()));
@@ -194,7 +197,7 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
 
   @Override
   public Volume volume(VolumeId id) {
-    return Objects.requireNonNull(rows.get(id));
+    return Objects.requireNonNull(volumes.get(id));
   }
 
   @Override
@@ -203,7 +206,7 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
   }
 
   @Override
-  public Optional<NodeId> cached(ChunkReads.Run run) {
+  public Optional<NodeId> nodeWithCachedFrames(ChunkReads.Run run) {
     return parts.find(run);
   }
 

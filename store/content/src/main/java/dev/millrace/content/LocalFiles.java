@@ -124,7 +124,7 @@ public final class LocalFiles implements Files {
 
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
-    VersionWriteSpec writeSpec = order(request);
+    VersionWriteSpec writeSpec = prepareWrite(request);
     if (request.s3().imported().isPresent()) {
       return new ImportedPut(request, request.s3().imported().get(), writeSpec)
           .store(body, commits);
@@ -145,8 +145,9 @@ public final class LocalFiles implements Files {
   /// Checks the quota, and creates the `VersionWriteSpec` that tells the content store how to write
   /// a put's bytes. A put that requires all copies is never stored inline in the catalog, because
   /// the catalog may have fewer replicas than the policy requires.
-  VersionWriteSpec order(PutRequest request) {
-    QuotaCheck.requireRoom(catalog, request.bucket(), request.key(), request.expectedBytes());
+  VersionWriteSpec prepareWrite(PutRequest request) {
+    QuotaCheck.requireWithinQuota(
+        catalog, request.bucket(), request.key(), request.expectedBytes());
     return new VersionWriteSpec(
         request.bucket(),
         request.key(),
@@ -198,9 +199,10 @@ public final class LocalFiles implements Files {
   }
 
   private VersionId versionOf(PutRequest request) {
-    VersionId own = new VersionId(ids.timeOrdered());
-    VersionId id = request.version().orElse(own);
-    if (IdSource.millis(id.value()) - IdSource.millis(own.value()) > ID_TOLERANCE.toMillis()) {
+    VersionId generated = new VersionId(ids.timeOrdered());
+    VersionId id = request.version().orElse(generated);
+    if (IdSource.millis(id.value()) - IdSource.millis(generated.value())
+        > ID_TOLERANCE.toMillis()) {
       throw MillraceException.invalid(
           "version %s: its time is more than a day ahead of the node's: set the caller's clock"
               .formatted(id));
@@ -213,7 +215,7 @@ public final class LocalFiles implements Files {
     LostChunks losses = leases.losses();
     return versions.isEmpty() || !losses.anyMayBeLost()
         ? List.of()
-        : versions.stream().filter(ref -> losses.affect(ref, catalog)).toList();
+        : versions.stream().filter(ref -> losses.anyLostIn(ref, catalog)).toList();
   }
 
   @Override
@@ -229,19 +231,19 @@ public final class LocalFiles implements Files {
   /// that the catalog's response omits are fetched by paging through the volume list.
   LocatedVersion locate(ObjectRef ref) {
     LocatedVersion located = catalog.query(new CatalogQuery.LocateVersion(ref));
-    List<Volume> rows = new ArrayList<>(located.volumes());
+    List<Volume> volumes = new ArrayList<>(located.volumes());
     NavigableSet<VolumeId> absent = new TreeSet<>(located.absent());
     while (!absent.isEmpty()) {
       long before = absent.first().value() - 1;
       Optional<VolumeId> after = before == 0 ? Optional.empty() : Optional.of(new VolumeId(before));
       Page<Volume> page = catalog.query(new CatalogQuery.ListVolumes(after));
-      page.entries().stream().filter(row -> absent.contains(row.id())).forEach(rows::add);
+      page.entries().stream().filter(row -> absent.contains(row.id())).forEach(volumes::add);
       if (page.last()) {
         break;
       }
       absent.headSet(page.entries().getLast().id(), true).clear();
     }
-    return new LocatedVersion(located.version(), rows);
+    return new LocatedVersion(located.version(), volumes);
   }
 
   /// Returns the version that `ref` identifies, or empty if its key is missing or deleted.
@@ -315,12 +317,12 @@ public final class LocalFiles implements Files {
     return new StoredObject(
         ObjectInfo.of(version),
         range.resolve(version.sizeBytes()),
-        following(version, content.open(version.stored(), volumes)),
+        followingRewrites(version, content.open(version.stored(), volumes)),
         () -> countIfFullDownload(version, range),
         () -> content.retain(version));
   }
 
-  ContentReader following(StoredVersion version, ContentReader first) {
+  ContentReader followingRewrites(StoredVersion version, ContentReader first) {
     return new RewriteAwareReader(catalog, content, version, first);
   }
 
@@ -346,11 +348,12 @@ public final class LocalFiles implements Files {
     var cursor = after.map(id -> new ListRequest.Cursor(key.value(), Optional.of(id)));
     while (true) {
       ListPage page = list(new ListRequest(bucket, key.value(), "", true, cursor, limit));
-      List<Listed> own = page.entries().stream().filter(one -> one.key().equals(key)).toList();
+      List<Listed> ofKey = page.entries().stream().filter(one -> one.key().equals(key)).toList();
       // The listing is by prefix. Longer keys sort after the key itself, so the first of them ends
       // this key's versions.
-      boolean last = page.next().isEmpty() || own.size() < page.entries().size();
-      List<VersionInfo> versions = own.stream().flatMap(one -> find(bucket, one).stream()).toList();
+      boolean last = page.next().isEmpty() || ofKey.size() < page.entries().size();
+      List<VersionInfo> versions =
+          ofKey.stream().flatMap(one -> find(bucket, one).stream()).toList();
       if (versions.isEmpty() && last && after.isEmpty()) {
         throw NotFoundErrors.object(bucket, key.value());
       }

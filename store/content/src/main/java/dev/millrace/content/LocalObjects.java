@@ -81,7 +81,7 @@ record LocalObjects(
 
   @Override
   public ObjectInfo put(NewObject object, Body body, ObjectCondition condition) {
-    QuotaCheck.requireRoom(catalog, object.bucket(), object.key(), body.lengthBytes());
+    QuotaCheck.requireWithinQuota(catalog, object.bucket(), object.key(), body.lengthBytes());
     VersionId id = newId();
     Stored description = describe(object);
     var writeSpec =
@@ -167,7 +167,7 @@ record LocalObjects(
     before.encryption().require(Optional.empty());
     Check.that(object.customerKey().isEmpty(), "a copy by reference with a customer's key");
     VersionId id = newId();
-    Stored shared = copies.share(from, object.bucket(), object.key(), id);
+    Stored shared = copies.shareOrRewrite(from, object.bucket(), object.key(), id);
     var stored =
         shared
             .withMetadata(OutputSourceMetadata.ofCopy(from.stored(), object.metadata()))
@@ -215,7 +215,8 @@ record LocalObjects(
         Stored stored = version.stored();
         return customerKey
             .map(key -> content.open(stored, located.volumes(), key))
-            .orElseGet(() -> files.following(version, content.open(stored, located.volumes())));
+            .orElseGet(
+                () -> files.followingRewrites(version, content.open(stored, located.volumes())));
       }
     };
   }

@@ -14,8 +14,8 @@ record MemberFailure(NodeId member, boolean remote, MillraceException reason) {
 
   /// Converts anything thrown by a member's thread into a `MillraceException`.
   static MillraceException reason(Throwable thrown) {
-    return thrown instanceof MillraceException known
-        ? known
+    return thrown instanceof MillraceException millraceException
+        ? millraceException
         : new MillraceException(
             ErrorCode.BUG, "chunk: a member's thread died (" + thrown + "): report it", thrown);
   }

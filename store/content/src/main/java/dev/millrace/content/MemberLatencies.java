@@ -36,9 +36,9 @@ final class MemberLatencies {
   private final Map<NodeId, Long> slowSinceNanos = new ConcurrentHashMap<>();
 
   /// Returns how long a call to the member may go without progress.
-  long timeoutNanos(long nowNanos, NodeId member, long leastNanos) {
+  long timeoutNanos(long nowNanos, NodeId member, long minTimeoutNanos) {
     long observedNanos = TIMEOUT_FACTOR * silences(nowNanos, member).nanos(nowNanos);
-    return Math.max(leastNanos, Math.min(observedNanos, LONGEST_TIMEOUT_NANOS));
+    return Math.max(minTimeoutNanos, Math.min(observedNanos, LONGEST_TIMEOUT_NANOS));
   }
 
   /// Records the member's longest silence during a call that succeeded.
@@ -65,7 +65,7 @@ final class MemberLatencies {
   }
 
   /// Returns the slow members. Large chunks avoid them if other nodes can store the copies.
-  Set<NodeId> slow(long nowNanos) {
+  Set<NodeId> slowMembers(long nowNanos) {
     slowSinceNanos.values().removeIf(since -> nowNanos - since >= SLOW_FOR_NANOS);
     return Set.copyOf(slowSinceNanos.keySet());
   }

@@ -116,7 +116,8 @@ public final class MultipartRows {
   }
 
   /// Returns the command that commits a part. It fails with INPUT_CHANGED if the upload has ended.
-  CatalogCommand<StoredVersion> commit(VersionId upload, int number, VersionId id, Stored part) {
+  CatalogCommand<StoredVersion> commitPartCommand(
+      VersionId upload, int number, VersionId id, Stored part) {
     return new CatalogCommand.IfCurrent<>(
         BucketName.UPLOADS,
         partKey(upload, 0),
@@ -139,7 +140,7 @@ public final class MultipartRows {
   }
 
   /// Lists the part numbers that are greater than `after`.
-  Page<Integer> numbers(VersionId upload, int after, int limit) {
+  Page<Integer> partNumbers(VersionId upload, int after, int limit) {
     var cursor = new ListRequest.Cursor(partKey(upload, after).value(), Optional.empty());
     ListPage page =
         catalog.query(

@@ -65,7 +65,7 @@ record OpenMultipart(
               empty,
               body,
               customerKey,
-              stored -> rows.commit(id(), number, id, stored)));
+              stored -> rows.commitPartCommand(id(), number, id, stored)));
     } catch (MillraceException e) {
       throw e.code() == ErrorCode.INPUT_CHANGED ? MultipartRows.uploadEndedError() : e;
     }
@@ -94,7 +94,7 @@ record OpenMultipart(
 
   @Override
   public Page<Part> parts(int after, int limit) {
-    Page<Integer> numbers = rows.numbers(id(), Math.min(after, PARTS), limit);
+    Page<Integer> numbers = rows.partNumbers(id(), Math.min(after, PARTS), limit);
     List<Part> parts =
         rows.parts(id(), numbers.entries()).stream().map(OpenMultipart::part).toList();
     return new Page<>(parts, numbers.last() || parts.isEmpty());

@@ -39,7 +39,7 @@ final class OutgoingChunk {
     this.chunk = chunk;
     this.fill = new ChunkFill(EncryptedChunk.frameCount(chunk.plainBytes()));
     this.cipher = null;
-    fill.grewTo(fill.frames());
+    fill.setReadyFrames(fill.frames());
   }
 
   ChunkId id() {
@@ -57,7 +57,7 @@ final class OutgoingChunk {
   /// Waits for all frames, and returns the fully encrypted chunk.
   ///
   /// @throws dev.millrace.base.MillraceException CANCELLED if the writer abandons the chunk
-  EncryptedChunk awaitWhole() {
+  EncryptedChunk awaitEncrypted() {
     fill.await(fill.frames());
     encrypt(fill.frames());
     return chunk;
@@ -103,10 +103,10 @@ final class OutgoingChunk {
 
     /// Waits for the whole chunk, and passes this part of it to `consumer`. The part is valid only
     /// during that call.
-    abstract void lendWhole(Consumer<EncryptedChunk> consumer);
+    abstract void withCompletePart(Consumer<EncryptedChunk> consumer);
 
     /// Waits until this part's first frame is ready, however slowly the writer's input arrives.
-    final void awaitBeginning() {
+    final void awaitFirstFrame() {
       source.fill.await(Math.min(source.fill.frames(), chunkFramesNeeded(0)));
     }
 
@@ -139,8 +139,8 @@ final class OutgoingChunk {
     }
 
     @Override
-    void lendWhole(Consumer<EncryptedChunk> consumer) {
-      consumer.accept(awaitWhole());
+    void withCompletePart(Consumer<EncryptedChunk> consumer) {
+      consumer.accept(awaitEncrypted());
     }
 
     @Override

@@ -35,7 +35,7 @@ final class PlannedNodes implements StorageNodes, Grants, AutoCloseable {
   private static final int CONNECT_MILLIS = 1000;
 
   /// The node, volume and optional single chunk that a grant applies to.
-  private record Scope(NodeId node, VolumeId volume, Optional<ChunkId> only) {}
+  private record Scope(NodeId node, VolumeId volume, Optional<ChunkId> singleChunk) {}
 
   private record Address(NodeId node, Endpoint endpoint) {}
 
@@ -58,13 +58,15 @@ final class PlannedNodes implements StorageNodes, Grants, AutoCloseable {
 
   /// Remembers the access tokens for a volume's members.
   ///
-  /// @param only the one chunk that may be written, or empty if the tokens allow reading all chunks
+  /// @param singleChunk the one chunk that may be written, or empty if the tokens allow reading all
+  ///   chunks
   /// @return a row for the volume, in which only the id, members and epoch are meaningful
-  Volume addPasses(Plans.Holders holders, Optional<ChunkId> only) {
+  Volume addPasses(Plans.Holders holders, Optional<ChunkId> singleChunk) {
     for (Plans.Pass pass : holders.passes()) {
       latestPasses.put(pass.node(), pass);
       grants.put(
-          new Scope(pass.node(), holders.volume(), only), new Grant(pass.token(), pass.proof()));
+          new Scope(pass.node(), holders.volume(), singleChunk),
+          new Grant(pass.token(), pass.proof()));
     }
     return new Volume(
         holders.volume(),
@@ -99,9 +101,11 @@ final class PlannedNodes implements StorageNodes, Grants, AutoCloseable {
 
   @Override
   public Grant grant(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
-    Optional<ChunkId> only =
+    Optional<ChunkId> singleChunk =
         operation == Access.Operation.READ ? Optional.empty() : Optional.of(chunk);
-    return grants.get(new Scope(node, chunk.volume(), only)).orElseThrow(() -> notPlanned(node));
+    return grants
+        .get(new Scope(node, chunk.volume(), singleChunk))
+        .orElseThrow(() -> notPlanned(node));
   }
 
   @Override

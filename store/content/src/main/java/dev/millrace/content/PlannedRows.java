@@ -21,7 +21,7 @@ final class PlannedRows implements VolumeRows {
   private final Clock clock;
 
   @GuardedBy("this")
-  private final Map<VolumeId, Volume> rows = new HashMap<>();
+  private final Map<VolumeId, Volume> volumes = new HashMap<>();
 
   @GuardedBy("this")
   private long plannedNanos;
@@ -38,7 +38,7 @@ final class PlannedRows implements VolumeRows {
   private synchronized void applyPlan(Plans.ReadPlan plan) {
     plannedNanos = clock.nanoTime();
     for (Plans.Holders holders : plan.volumes()) {
-      rows.put(holders.volume(), nodes.addPasses(holders, Optional.empty()));
+      volumes.put(holders.volume(), nodes.addPasses(holders, Optional.empty()));
     }
   }
 
@@ -47,7 +47,7 @@ final class PlannedRows implements VolumeRows {
     if (clock.nanoTime() - plannedNanos > Grants.LIFETIME.toNanos() / 2) {
       applyPlan(fetchPlan.get());
     }
-    return Objects.requireNonNull(rows.get(id));
+    return Objects.requireNonNull(volumes.get(id));
   }
 
   @Override

@@ -73,7 +73,7 @@ public final class PopularReads implements SharedReads {
     }
 
     @Override
-    public Optional<NodeId> cached(ChunkReads.Run run) {
+    public Optional<NodeId> nodeWithCachedFrames(ChunkReads.Run run) {
       return parts.find(run);
     }
   }
@@ -90,7 +90,7 @@ public final class PopularReads implements SharedReads {
     return new StoredObject(
         info,
         part,
-        files.following(version, store.open(version.stored(), rows)),
+        files.followingRewrites(version, store.open(version.stored(), rows)),
         () -> {
           files.countIfFullDownload(version, range);
           parts.addAll(requestSpread(info.ref(), part.offset() == 0));
@@ -162,16 +162,16 @@ public final class PopularReads implements SharedReads {
     for (Extent extent : extents) {
       ChunkId chunk = extent.chunk();
       rows.volume(chunk.volume()).members().forEach(node -> uses.add(use(node, chunk)));
-      parts.of(chunk).keySet().forEach(node -> uses.add(use(node, chunk)));
+      parts.firstFramesByNode(chunk).keySet().forEach(node -> uses.add(use(node, chunk)));
     }
     Map<ChunkUse, Plans.Pass> passes = passes(uses);
-    DataKey key = DataKey.of(store.reveal(stored.readableKey()).toArray());
+    DataKey key = DataKey.of(store.unwrappedKeyBytes(stored.readableKey()).toArray());
     List<LinkPlan.Chunk> chunks = new ArrayList<>();
     for (Extent extent : extents) {
       ChunkId chunk = extent.chunk();
       List<LinkPlan.Cache> caches = new ArrayList<>();
       parts
-          .of(chunk)
+          .firstFramesByNode(chunk)
           .forEach((node, frames) ->
               Optional.ofNullable(passes.get(use(node, chunk)))
                   .ifPresent(pass -> caches.add(new LinkPlan.Cache(pass, frames))));

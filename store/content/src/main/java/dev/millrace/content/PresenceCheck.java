@@ -65,8 +65,9 @@ final class PresenceCheck {
         return found.get();
       }
       Optional<Duration> pause =
-          retries.failed(Clock.system().paced().nanoTime(), failures.contains(ErrorCode.TIMEOUT));
-      if (pause.isEmpty() || failures.stream().noneMatch(ChunkReads::mayChange)) {
+          retries.recordFailure(
+              Clock.system().paced().nanoTime(), failures.contains(ErrorCode.TIMEOUT));
+      if (pause.isEmpty() || failures.stream().noneMatch(ChunkReads::isTemporary)) {
         throw new MillraceException(
             ErrorCode.CHUNK_GONE,
             "stored bytes: no reachable node still has chunk " + chunk + ": write them again");
@@ -105,7 +106,7 @@ final class PresenceCheck {
           throw e;
         }
         failures.accept(e.code());
-        replicaSelector.failed(member, Clock.system().nanoTime());
+        replicaSelector.recordFailure(member, Clock.system().nanoTime());
       }
     }
     return Optional.empty();

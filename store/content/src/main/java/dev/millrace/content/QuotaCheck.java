@@ -24,12 +24,12 @@ public final class QuotaCheck {
   /// or of unknown length.
   ///
   /// @throws MillraceException QUOTA_EXCEEDED
-  public static void requireRoom(
+  public static void requireWithinQuota(
       Catalog catalog, BucketName bucket, ObjectKey key, Optional<Long> lengthBytes) {
     if (lengthBytes.orElse(0L) <= Limits.CHUNK_BYTES) {
       return;
     }
-    requireRoom(
+    requireWithinQuota(
         catalog,
         bucket,
         () ->
@@ -40,7 +40,8 @@ public final class QuotaCheck {
   /// Checks the quotas for a group of writes that should either all happen or not start.
   ///
   /// @param growth supplies the additional usage. It is called only if a quota applies
-  public static void requireRoom(Catalog catalog, BucketName bucket, Supplier<StorageUse> growth) {
+  public static void requireWithinQuota(
+      Catalog catalog, BucketName bucket, Supplier<StorageUse> growth) {
     var records = new QuotaRecords(catalog::query);
     Map<QuotaScope, Quota> quotas = quotas(records, bucket);
     if (quotas.values().stream().anyMatch(Quota::limits)) {
@@ -69,9 +70,11 @@ public final class QuotaCheck {
 
   private static Map<QuotaScope, Quota> quotas(QuotaRecords records, BucketName bucket) {
     QuotaScope scope = QuotaScope.of(bucket);
-    Quota own = records.quota(scope);
-    Map<QuotaScope, Quota> quotas = new LinkedHashMap<>(Map.of(scope, own));
-    own.maker().ifPresent(creatorScope -> quotas.put(creatorScope, records.quota(creatorScope)));
+    Quota bucketQuota = records.quota(scope);
+    Map<QuotaScope, Quota> quotas = new LinkedHashMap<>(Map.of(scope, bucketQuota));
+    bucketQuota
+        .maker()
+        .ifPresent(creatorScope -> quotas.put(creatorScope, records.quota(creatorScope)));
     return quotas;
   }
 

@@ -24,7 +24,7 @@ final class ReadAhead<T> {
   }
 
   /// Runs a read to completion on the caller's thread.
-  static <T> ReadAhead<T> now(Callable<Optional<T>> read) {
+  static <T> ReadAhead<T> runInline(Callable<Optional<T>> read) {
     FutureTask<Optional<T>> task = new FutureTask<>(read);
     task.run();
     return new ReadAhead<>(task);

@@ -18,11 +18,11 @@ final class ReadTally {
   @GuardedBy("this")
   private long retriedElsewhere;
 
-  synchronized void delivered(NodeId node, long bytes) {
+  synchronized void recordDelivery(NodeId node, long bytes) {
     bytesByNode.merge(node, bytes, Long::sum);
   }
 
-  synchronized void hedged() {
+  synchronized void recordHedge() {
     hedges++;
   }
 

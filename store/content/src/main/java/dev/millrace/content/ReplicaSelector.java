@@ -48,7 +48,7 @@ final class ReplicaSelector {
     private OptionalLong failedNanos = OptionalLong.empty();
   }
 
-  private record Rank(NodeId node, boolean doubtful, Reachability reach, int inFlight) {}
+  private record Rank(NodeId node, boolean unreliable, Reachability reach, int inFlight) {}
 
   private final Function<NodeId, Reachability> reach;
 
@@ -81,7 +81,7 @@ final class ReplicaSelector {
     }
     Collections.rotate(ranks, turn--);
     ranks.sort(
-        Comparator.comparing(Rank::doubtful)
+        Comparator.comparing(Rank::unreliable)
             .thenComparing(Rank::reach)
             .thenComparingInt(Rank::inFlight));
     return ranks.stream().map(Rank::node).toList();
@@ -99,7 +99,7 @@ final class ReplicaSelector {
   }
 
   /// How long a request to a node may take before another member is asked, too.
-  synchronized long hedgeNanos(NodeId node) {
+  synchronized long hedgeDelayNanos(NodeId node) {
     if (reach.apply(node) == Reachability.SILENT) {
       return 0;
     }
@@ -111,7 +111,7 @@ final class ReplicaSelector {
 
   /// Whether a slow request may be hedged now. The hedge is charged to the budget, unless the
   /// request is overdue or its node is unresponsive.
-  synchronized boolean takeHedge(NodeId slowNode, long silentNanos) {
+  synchronized boolean tryAcquireHedge(NodeId slowNode, long silentNanos) {
     if (silentNanos >= OVERDUE_NANOS || reach.apply(slowNode) == Reachability.SILENT) {
       return true;
     }
@@ -127,7 +127,7 @@ final class ReplicaSelector {
   }
 
   /// Must be called once for each [#recordStart], whatever the outcome.
-  synchronized void ended(NodeId node) {
+  synchronized void recordEnd(NodeId node) {
     stats(node).inFlight--;
   }
 
@@ -137,7 +137,7 @@ final class ReplicaSelector {
     savedResponses = Math.min(savedResponses + 1, SAVED_HEDGES * RESPONSES_PER_HEDGE);
   }
 
-  synchronized void failed(NodeId node, long nowNanos) {
+  synchronized void recordFailure(NodeId node, long nowNanos) {
     stats(node).failedNanos = OptionalLong.of(nowNanos);
   }
 

@@ -74,7 +74,7 @@ final class ReplicaWriter {
     int maxDirectBytes = volume.striped() ? 2 * MAX_DIRECT_BYTES : MAX_DIRECT_BYTES;
     return nodes.isCluster() && (chunk.plainBytes() > maxDirectBytes || !chunk.fill().isComplete())
         ? new ChunkChain(this, volume, chunk, timeoutNanos).run()
-        : putWhole(volume, chunk.awaitWhole(), timeoutNanos);
+        : putDirectly(volume, chunk.awaitEncrypted(), timeoutNanos);
   }
 
   /// Stores an already encrypted chunk on all members, and returns those that failed.
@@ -82,23 +82,23 @@ final class ReplicaWriter {
     return put(volume, new OutgoingChunk(chunk), timeoutNanos);
   }
 
-  private List<MemberFailure> putWhole(Volume volume, EncryptedChunk chunk, long timeoutNanos) {
+  private List<MemberFailure> putDirectly(Volume volume, EncryptedChunk chunk, long timeoutNanos) {
     if (!(volume.policy() instanceof StoragePolicy.Erasure policy)) {
       return put(volume, Collections.nCopies(volume.members().size(), chunk), timeoutNanos);
     }
     int shardBytes = StripeCoder.shardBytes(new Stripe(policy, chunk.plainBytes()));
     try (ShardBuffers buffers = new ShardBuffers(policy.members() - 1, shardBytes)) {
-      return put(volume, StripeCoder.cut(chunk, policy, buffers.arrays()), timeoutNanos);
+      return put(volume, StripeCoder.split(chunk, policy, buffers.arrays()), timeoutNanos);
     }
   }
 
   /// Stores a chunk that is the whole of its file, and returns the members that failed. A small
   /// chunk may be batched with those of other writers.
-  List<MemberFailure> putSole(Volume volume, OutgoingChunk chunk, long timeoutNanos) {
+  List<MemberFailure> putSingleChunkFile(Volume volume, OutgoingChunk chunk, long timeoutNanos) {
     return chunk.plainBytes() <= Limits.FRAME_BYTES
             && !volume.striped()
-            && ChunkBatch.isSmallEnough(chunk.awaitWhole())
-        ? batcher.put(volume, chunk.awaitWhole(), timeoutNanos)
+            && ChunkBatch.isSmallEnough(chunk.awaitEncrypted())
+        ? batcher.put(volume, chunk.awaitEncrypted(), timeoutNanos)
         : put(volume, chunk, timeoutNanos);
   }
 

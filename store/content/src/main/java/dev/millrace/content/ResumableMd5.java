@@ -54,13 +54,13 @@ public final class ResumableMd5 implements AsyncMd5.Digest {
   public void update(byte[] source, int offset, int length) {
     ByteBuffer in = littleEndian(source);
     for (int at = offset, end = offset + length; at < end; ) {
-      int held = restBytes();
-      int count = Math.min(BLOCK_BYTES - held, end - at);
+      int buffered = restBytes();
+      int count = Math.min(BLOCK_BYTES - buffered, end - at);
       if (count == BLOCK_BYTES) {
         compress(in, at);
       } else {
-        System.arraycopy(source, at, rest, held, count);
-        if (held + count == BLOCK_BYTES) {
+        System.arraycopy(source, at, rest, buffered, count);
+        if (buffered + count == BLOCK_BYTES) {
           compress(littleEndian(rest), 0);
         }
       }

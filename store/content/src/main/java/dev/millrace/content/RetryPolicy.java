@@ -41,7 +41,7 @@ final class RetryPolicy {
   /// Records a failed attempt.
   ///
   /// @return the pause before the next attempt, or empty if it is time to give up
-  Optional<Duration> failed(long nowNanos, boolean timedOut) {
+  Optional<Duration> recordFailure(long nowNanos, boolean timedOut) {
     firstFailureNanos = OptionalLong.of(firstFailureNanos.orElse(nowNanos));
     if (++failures >= MIN_TRIES && nowNanos - firstFailureNanos.getAsLong() >= BUDGET_NANOS) {
       return Optional.empty();

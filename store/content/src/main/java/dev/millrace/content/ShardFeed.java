@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /// Streams one erasure-coding shard of a chunk that may still be arriving, producing the same bytes
-/// as [StripeCoder#cut]. Data shards are slices of the chunk's buffer. Parity shards are computed
+/// as [StripeCoder#split]. Data shards are slices of the chunk's buffer. Parity shards are computed
 /// one frame at a time, as the last data shard arrives.
 final class ShardFeed extends OutgoingChunk.Part {
   private final Stripe stripe;
@@ -81,11 +81,11 @@ final class ShardFeed extends OutgoingChunk.Part {
 
   @Override
   public Bytes recovery() {
-    return ShardHeader.of(source.awaitWhole()).encode();
+    return ShardHeader.of(source.awaitEncrypted()).encode();
   }
 
   @Override
-  void lendWhole(Consumer<EncryptedChunk> consumer) {
+  void withCompletePart(Consumer<EncryptedChunk> consumer) {
     Bytes header = recovery();
     int encryptedBytes = EncryptedChunk.encryptedLength(plainBytes());
     try (ShardBuffers buffers = new ShardBuffers(1, encryptedBytes)) {

@@ -48,7 +48,7 @@ final class StripeRead {
   /// A range of frames within one data shard.
   ///
   /// @param first the first frame, counted from the start of the shard
-  private record Span(Volume row, Stripe stripe, int shard, int first, int count) {
+  private record Span(Volume volume, Stripe stripe, int shard, int first, int count) {
     /// Returns how many encrypted bytes the shard at `index` has within this range of frames.
     int bytesOf(int index) {
       long rest =
@@ -58,8 +58,8 @@ final class StripeRead {
     }
 
     VolumePart part(int index) {
-      NodeId member = row.members().get(index);
-      return new VolumePart(member, row.storedAs(member));
+      NodeId member = volume.members().get(index);
+      return new VolumePart(member, volume.storedAs(member));
     }
   }
 
@@ -88,15 +88,15 @@ final class StripeRead {
 
   /// Reads the requested frames from the members that haven't failed yet. Returns false if they
   /// have too few good shards.
-  boolean readFrom(Volume row) {
-    if (!fetch(row, NO_SHARD)) {
+  boolean readFrom(Volume volume) {
+    if (!fetch(volume, NO_SHARD)) {
       return false;
     }
     boolean accepted = tryDecrypt();
     // If authentication failed, some shard is wrong despite valid checksums. Leave out each in
     // turn.
-    for (int suspect = 0; !accepted && suspect < row.members().size(); suspect++) {
-      accepted = fetch(row, suspect) && tryDecrypt();
+    for (int suspect = 0; !accepted && suspect < volume.members().size(); suspect++) {
+      accepted = fetch(volume, suspect) && tryDecrypt();
     }
     return accepted;
   }
@@ -117,14 +117,14 @@ final class StripeRead {
   /// Fetches the requested frames without using the shard at index `excludedShard`. The buffer is
   /// filled from back to front, because each read writes to the start of the buffer and is then
   /// moved into place.
-  private boolean fetch(Volume row, int excludedShard) {
+  private boolean fetch(Volume volume, int excludedShard) {
     ChunkReads.Run run = request.run();
-    Stripe stripe = new Stripe((StoragePolicy.Erasure) row.policy(), run.chunkBytes());
+    Stripe stripe = new Stripe((StoragePolicy.Erasure) volume.policy(), run.chunkBytes());
     byte[] encrypted = request.encrypted();
     for (int end = run.firstFrame() + run.frameCount(); end > run.firstFrame(); ) {
       int shard = (end - 1) / stripe.shardFrames();
       int begin = Math.max(run.firstFrame(), shard * stripe.shardFrames());
-      Span span = new Span(row, stripe, shard, begin % stripe.shardFrames(), end - begin);
+      Span span = new Span(volume, stripe, shard, begin % stripe.shardFrames(), end - begin);
       if (!fetch(span, excludedShard)) {
         return false;
       }
@@ -143,7 +143,7 @@ final class StripeRead {
 
   private boolean fetch(Span span, int excludedShard) {
     int shard = span.shard();
-    if (shard == excludedShard || shard >= span.row().members().size()) {
+    if (shard == excludedShard || shard >= span.volume().members().size()) {
       return decode(span, excludedShard);
     }
     return replicaSelector.isUnreliable(span.part(shard).node(), Clock.system().nanoTime())
@@ -160,7 +160,9 @@ final class StripeRead {
     Arrays.fill(sources, NO_SHARD);
     try (ShardBuffers buffers = new ShardBuffers(sources.length, span.bytesOf(0))) {
       byte[][] inputs = buffers.arrays();
-      for (List<Integer> unfilled = open(sources); !unfilled.isEmpty(); unfilled = open(sources)) {
+      for (List<Integer> unfilled = unfilledSlots(sources);
+          !unfilled.isEmpty();
+          unfilled = unfilledSlots(sources)) {
         if (untried.size() < unfilled.size()) {
           return false;
         }
@@ -188,14 +190,14 @@ final class StripeRead {
   /// Returns the indexes of the shards to decode from, best first. A shard that ends before the
   /// span is all zeros there, and needs no read.
   private Deque<Integer> sources(Span span) {
-    List<NodeId> members = span.row().members();
+    List<NodeId> members = span.volume().members();
     return replicaSelector.order(members, Clock.system().nanoTime()).stream()
         .map(members::indexOf)
         .sorted(Comparator.comparing(index -> span.bytesOf(index) > 0))
         .collect(Collectors.toCollection(ArrayDeque::new));
   }
 
-  private static List<Integer> open(int[] sources) {
+  private static List<Integer> unfilledSlots(int[] sources) {
     return IntStream.range(0, sources.length)
         .filter(slot -> sources[slot] == NO_SHARD)
         .boxed()
@@ -223,17 +225,18 @@ final class StripeRead {
     int frames = Math.ceilDiv(span.bytesOf(index), EncryptedChunk.ENCRYPTED_FRAME_BYTES);
     replicaSelector.recordStart(member);
     try {
-      ChunkContext context = nodes.context(member, span.row().epoch(), timeoutNanos);
+      ChunkContext context = nodes.context(member, span.volume().epoch(), timeoutNanos);
       request
           .tally()
-          .delivered(member, nodes.chunks(member).read(context, id, span.first(), frames, target));
+          .recordDelivery(
+              member, nodes.chunks(member).read(context, id, span.first(), frames, target));
       return true;
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.INTERRUPTED) {
         throw e;
       }
-      if (ChunkReads.mayChange(e.code())) {
-        replicaSelector.failed(member, Clock.system().nanoTime());
+      if (ChunkReads.isTemporary(e.code())) {
+        replicaSelector.recordFailure(member, Clock.system().nanoTime());
       }
       LOG.warn(
           "event=shard-bad chunk={} node={} code={} reason=\"{}\"",
@@ -248,23 +251,25 @@ final class StripeRead {
               member, nodes.reachability(member) != StorageNodes.Reachability.SELF, e));
       return false;
     } finally {
-      replicaSelector.ended(member);
+      replicaSelector.recordEnd(member);
     }
   }
 
   /// Builds the exception for a read that found too few good shards in this volume.
-  MillraceException failure(Volume row) {
+  MillraceException failure(Volume volume) {
     List<MemberFailure> failed =
-        VolumePart.of(row).stream().flatMap(part -> Stream.ofNullable(failures.get(part))).toList();
+        VolumePart.of(volume).stream()
+            .flatMap(part -> Stream.ofNullable(failures.get(part)))
+            .toList();
     TooFewShards cause = new TooFewShards(request.run().chunk());
     failed.forEach(failure -> cause.addSuppressed(failure.reason()));
-    List<String> silent =
+    List<String> unresponsive =
         failed.stream()
-            .filter(failure -> ChunkReads.mayChange(failure.code()))
+            .filter(failure -> ChunkReads.isTemporary(failure.code()))
             .map(failure -> failure.member().brief())
             .toList();
-    String need = row.policy() + " needs " + row.policy().needed() + " good shards";
-    return silent.isEmpty()
+    String need = volume.policy() + " needs " + volume.policy().needed() + " good shards";
+    return unresponsive.isEmpty()
         ? new MillraceException(
             ErrorCode.CORRUPT_DATA,
             "stored data is damaged: %s, but fewer are left: upload the file again, or restore it from a backup"
@@ -273,7 +278,7 @@ final class StripeRead {
         : new MillraceException(
             ErrorCode.UNAVAILABLE,
             "stored data is unavailable: %s, and these nodes are not responding: %s: start them and try again"
-                .formatted(need, String.join(", ", silent)),
+                .formatted(need, String.join(", ", unresponsive)),
             cause);
   }
 }

@@ -89,12 +89,12 @@ public final class Transfers {
   ///
   /// @throws dev.millrace.base.MillraceException CHUNK_GONE if a chunk can't be found, or
   ///   CORRUPT_CATALOG if its volume is unknown
-  public List<ChunkInfo> require(List<ChunkId> chunks) {
+  public List<ChunkInfo> requireChunks(List<ChunkId> chunks) {
     return new PresenceCheck(rows(), placing.nodes()).require(chunks);
   }
 
   /// Like `require`, but doesn't retry, and omits the chunks that aren't found.
-  public List<ChunkInfo> find(List<ChunkId> chunks) {
+  public List<ChunkInfo> findChunks(List<ChunkId> chunks) {
     return new PresenceCheck(rows(), placing.nodes()).find(chunks);
   }
 

@@ -27,17 +27,17 @@ record VersionCommits(Catalog catalog, ContentStore content) {
       Written written,
       Optional<Bytes> expectedMd5,
       Function<String, CatalogCommand<StoredVersion>> command) {
-    CatalogCommand<StoredVersion> made;
+    CatalogCommand<StoredVersion> built;
     try {
-      made = command.apply(checkedMd5(writeSpec, written, expectedMd5));
+      built = command.apply(checkedMd5(writeSpec, written, expectedMd5));
     } catch (RuntimeException e) {
       content.discard(written.content());
       throw e;
     }
     try {
-      return catalog.execute(made);
+      return catalog.execute(built);
     } catch (MillraceException e) {
-      if (!Catalog.inDoubt(e)) {
+      if (!Catalog.mayHaveExecuted(e)) {
         content.discard(written.content());
       }
       throw e;

@@ -126,7 +126,7 @@ final class VersionCopies {
 
   /// Returns the content for a copy of `from`, shared if possible and otherwise rewritten. The
   /// caller must commit it on the condition that the source still exists.
-  Stored share(StoredVersion from, BucketName bucket, ObjectKey key, VersionId id) {
+  Stored shareOrRewrite(StoredVersion from, BucketName bucket, ObjectKey key, VersionId id) {
     Stored source = from.stored();
     if (!(source.content() instanceof Content.Chunked(Manifest manifest))) {
       return source;

@@ -48,16 +48,16 @@ final class VolumeMap implements VolumeRows {
 
   @Override
   public Volume volume(VolumeId id) {
-    Row known = rows.get(id).orElse(null);
-    if (known == null) {
+    Row cached = rows.get(id).orElse(null);
+    if (cached == null) {
       return refresh(id);
     }
-    if (!nodes.allHere(known.volume())
-        && clock.nanoTime() - known.readNanos() > REFRESH_AFTER_NANOS) {
-      remember(known.volume()); // Reset its age, so that only one reader refreshes.
+    if (!nodes.allMembersAreSelf(cached.volume())
+        && clock.nanoTime() - cached.readNanos() > REFRESH_AFTER_NANOS) {
+      remember(cached.volume()); // Reset its age, so that only one reader refreshes.
       background.execute(() -> tryRefresh(id));
     }
-    return known.volume();
+    return cached.volume();
   }
 
   private void tryRefresh(VolumeId id) {
@@ -101,7 +101,9 @@ final class VolumeMap implements VolumeRows {
   /// Caches a row that came with a lease, which saves readers a query. Responses can arrive in any
   /// order, so it never replaces a row with a later epoch.
   synchronized void remember(Volume volume) {
-    if (rows.get(volume.id()).filter(known -> known.volume().epoch() > volume.epoch()).isEmpty()) {
+    if (rows.get(volume.id())
+        .filter(cached -> cached.volume().epoch() > volume.epoch())
+        .isEmpty()) {
       rows.put(volume.id(), new Row(volume, clock.nanoTime()));
     }
   }

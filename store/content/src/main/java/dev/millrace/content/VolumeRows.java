@@ -15,7 +15,7 @@ interface VolumeRows {
 
   /// Returns a node outside the volume that has these frames in its cache of popular files, if
   /// there is one.
-  default Optional<NodeId> cached(ChunkReads.Run run) {
+  default Optional<NodeId> nodeWithCachedFrames(ChunkReads.Run run) {
     return Optional.empty();
   }
 }

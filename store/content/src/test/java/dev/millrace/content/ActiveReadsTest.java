@@ -67,12 +67,12 @@ final class ActiveReadsTest {
         new ByteArrayOutputStream() {
           @Override
           public synchronized void write(byte[] bytes, int offset, int length) {
-            needed.add(reads.among(chunks));
+            needed.add(reads.neededAmong(chunks));
           }
         });
 
     assertThat(needed).isNotEmpty().containsOnly(Set.copyOf(chunks));
-    assertThat(reads.among(chunks)).isEmpty();
+    assertThat(reads.neededAmong(chunks)).isEmpty();
   }
 
   @Test
@@ -80,7 +80,7 @@ final class ActiveReadsTest {
     assertThat(part(0, 9)).isEqualTo(Arrays.copyOf(BYTES, 10));
     files.destroy(ref);
 
-    assertThat(reads.among(chunks)).containsExactlyElementsOf(chunks);
+    assertThat(reads.neededAmong(chunks)).containsExactlyElementsOf(chunks);
     assertThat(part(10, 19)).isEqualTo(Arrays.copyOfRange(BYTES, 10, 20));
     assertThatThrownBy(() -> files.open(ref, ByteRange.whole()))
         .isInstanceOf(MillraceException.class);
@@ -95,7 +95,7 @@ final class ActiveReadsTest {
     files.get(ref, new ByteRange.Between(0, 9), OutputStream.nullOutputStream());
     files.destroy(ref);
 
-    assertThat(reads.among(chunks)).isEmpty();
+    assertThat(reads.neededAmong(chunks)).isEmpty();
     assertThatThrownBy(() -> part(0, 9)).isInstanceOf(MillraceException.class);
   }
 
@@ -117,11 +117,11 @@ final class ActiveReadsTest {
     for (int use = 0; use < 3; use++) {
       timed.retain(version);
       clock.advanceMillis(ActiveReads.RETENTION.toMillis() - 1);
-      assertThat(timed.among(chunks)).isNotEmpty();
+      assertThat(timed.neededAmong(chunks)).isNotEmpty();
     }
     clock.advanceMillis(1);
 
-    assertThat(timed.among(chunks)).isEmpty();
+    assertThat(timed.neededAmong(chunks)).isEmpty();
     assertThat(timed.find(ref)).isEmpty();
   }
 

@@ -59,7 +59,7 @@ final class BoundedMemoryTest {
         written.update(source, i, size);
         assertThat(gets.get(i).get()).isEqualTo(written.getValue());
       }
-      assertThat(site.store.buffersMostLentBytes()).isLessThanOrEqualTo(Site.BUDGET_BYTES);
+      assertThat(site.store.peakBuffersLentBytes()).isLessThanOrEqualTo(Site.BUDGET_BYTES);
       assertThat(site.store.buffersLentBytes()).isZero();
     }
   }
@@ -104,7 +104,7 @@ final class BoundedMemoryTest {
       assertThat(put.isDone()).isFalse();
       disk.countDown();
       assertThat(put.get().sizeBytes()).isEqualTo(12L * Limits.CHUNK_BYTES);
-      assertThat(site.store.buffersMostLentBytes()).isLessThanOrEqualTo(Site.BUDGET_BYTES);
+      assertThat(site.store.peakBuffersLentBytes()).isLessThanOrEqualTo(Site.BUDGET_BYTES);
     }
   }
 }

@@ -125,7 +125,7 @@ final class ChunkChainTest {
   /// A writer that has got all but the last 77 bytes.
   private ContentWriter almostWritten(StoragePolicy policy) {
     cluster.catalog.withBucket(Site.BUCKET.value(), policy);
-    VersionWriteSpec writeSpec = cluster.files.order(PUT);
+    VersionWriteSpec writeSpec = cluster.files.prepareWrite(PUT);
     ContentWriter writer = cluster.content.write(writeSpec);
     writer.expect(SIZE);
     writer.write(bytes, 0, SIZE - 77);
@@ -236,11 +236,11 @@ final class ChunkChainTest {
   void shardsThatAreStreamedEqualThoseThatAreCut(int plainBytes) {
     var policy = new StoragePolicy.Erasure(4, 2);
     EncryptedChunk chunk = SampleChunks.of(new ChunkId(1, 7), plainBytes);
-    List<EncryptedChunk> cut = StripeCoder.cut(chunk, policy);
+    List<EncryptedChunk> cut = StripeCoder.split(chunk, policy);
     for (int index = 0; index < cut.size(); index++) {
       EncryptedChunk wanted = cut.get(index);
       new ShardFeed(new OutgoingChunk(chunk), new Stripe(policy, plainBytes), index)
-          .lendWhole(shard -> {
+          .withCompletePart(shard -> {
             assertThat(shard.id()).isEqualTo(wanted.id());
             assertThat(shard.recovery()).isEqualTo(wanted.recovery());
             assertThat(Arrays.copyOf(shard.buffer(), shard.encryptedBytes()))
@@ -398,7 +398,7 @@ final class ChunkChainTest {
           public void free(List<Extent> extents) {}
         };
     ChunkFill fill = new ChunkFill(EncryptedChunk.frameCount(SIZE));
-    fill.grewTo(fill.frames());
+    fill.setReadyFrames(fill.frames());
     broken.chunks().failNextPut(ErrorCode.IO_ERROR);
     var sized =
         new ChunkSender.SizedChunk(

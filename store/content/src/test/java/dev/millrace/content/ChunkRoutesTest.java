@@ -99,15 +99,17 @@ final class ChunkRoutesTest {
   void aTokenPermitsOnlyWhatItSays() {
     for (Access other :
         List.of(
-            Access.toAll(Operation.WRITE, new VolumeId(2), 2),
-            Access.toAll(Operation.READ, VOLUME, 2),
+            Access.toAllChunks(Operation.WRITE, new VolumeId(2), 2),
+            Access.toAllChunks(Operation.READ, VOLUME, 2),
             new Access(Operation.WRITE, VOLUME, 2, Optional.empty(), 4999),
             new Access(Operation.WRITE, VOLUME, 2, Optional.of(new ChunkId(1, 43)), 9999))) {
       assertRefused(store, grant(other), "doesn't permit PUT");
     }
     assertFails(ErrorCode.STALE_EPOCH, () -> remote.put(SampleChunks.context(1), CHUNK));
     assertRefused(
-        cluster.stores.getLast(), grant(Access.toAll(Operation.WRITE, VOLUME, 2)), "for this node");
+        cluster.stores.getLast(),
+        grant(Access.toAllChunks(Operation.WRITE, VOLUME, 2)),
+        "for this node");
   }
 
   private static final ChunkBatch BATCH =
@@ -160,7 +162,7 @@ final class ChunkRoutesTest {
 
   @Test
   void aTokenEndsWithItsTimeAndWithItsOwner() {
-    Grant grant = grant(Access.toAll(Operation.WRITE, VOLUME, 2));
+    Grant grant = grant(Access.toAllChunks(Operation.WRITE, VOLUME, 2));
     cluster.laterMillis = Grants.LIFETIME.toMillis();
     assertRefused(store, grant, "expired");
     cluster.laterMillis = 0;
@@ -179,7 +181,7 @@ final class ChunkRoutesTest {
 
   @Test
   void aRotationEndsAllTokensAndMembersGetNewOnes() {
-    Grant stolen = grant(Access.toAll(Operation.WRITE, VOLUME, 2));
+    Grant stolen = grant(Access.toAllChunks(Operation.WRITE, VOLUME, 2));
     assertThat(remote.stat(context, CHUNK.id())).isEmpty();
     cluster.network.members().useKey(2);
     assertRefused(store, stolen, "for this node");
@@ -202,7 +204,9 @@ final class ChunkRoutesTest {
   void underTlsATokenIsNotEnough() {
     try (ChunkCluster strict = new ChunkCluster(1, true)) {
       assertRefused(
-          strict.stores.getFirst(), grant(Access.toAll(Operation.WRITE, VOLUME, 2)), "under TLS");
+          strict.stores.getFirst(),
+          grant(Access.toAllChunks(Operation.WRITE, VOLUME, 2)),
+          "under TLS");
     }
   }
 

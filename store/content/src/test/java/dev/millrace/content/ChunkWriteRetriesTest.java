@@ -40,7 +40,7 @@ final class ChunkWriteRetriesTest {
     for (int i = 0; i < 100; i++) {
       assertThat(fail(114, ErrorCode.UNAVAILABLE).toMillis()).isBetween(25L, 500L);
     }
-    assertThat(write.avoid()).containsExactly(NODE);
+    assertThat(write.nodesToAvoid()).containsExactly(NODE);
     assertFails(ErrorCode.UNAVAILABLE, () -> fail(115, ErrorCode.UNAVAILABLE));
   }
 
@@ -59,9 +59,9 @@ final class ChunkWriteRetriesTest {
     fail(0, ErrorCode.BUSY);
     fail(0, ErrorCode.STALE_EPOCH);
     fail(0, ErrorCode.VOLUME_FULL);
-    assertThat(write.avoid()).isEmpty();
-    assertThat(ChunkWriteRetries.isReported(failure(ErrorCode.BUSY))).isFalse();
-    assertThat(ChunkWriteRetries.isReported(failure(ErrorCode.STALE_EPOCH))).isTrue();
+    assertThat(write.nodesToAvoid()).isEmpty();
+    assertThat(ChunkWriteRetries.shouldReportToLeader(failure(ErrorCode.BUSY))).isFalse();
+    assertThat(ChunkWriteRetries.shouldReportToLeader(failure(ErrorCode.STALE_EPOCH))).isTrue();
   }
 
   @Test

@@ -175,7 +175,7 @@ final class ClusterFilesTest {
 
   @Test
   void aWriterAsksForAnotherVolumeAfterEachRun() {
-    ChunkAllocator allocator = cluster.content.allocator(cluster.files.order(PUT));
+    ChunkAllocator allocator = cluster.content.allocator(cluster.files.prepareWrite(PUT));
     for (int i = 0; i < 17; i++) {
       allocator.placement(
           new ChunkPosition(i, (long) i * Limits.CHUNK_BYTES, Limits.CHUNK_BYTES, false, false),
@@ -193,7 +193,9 @@ final class ClusterFilesTest {
         List.of(
             () -> clock.advanceMillis(2000),
             () -> cluster.network.members().lead(cluster.master.id()),
-            () -> leases.report(first, first.volume().members().getFirst(), ErrorCode.TIMEOUT));
+            () ->
+                leases.reportFailure(
+                    first, first.volume().members().getFirst(), ErrorCode.TIMEOUT));
     for (Runnable event : events) {
       event.run();
       cluster.volumes.asked.set(0);
@@ -242,7 +244,7 @@ final class ClusterFilesTest {
 
   @Test
   void aWriterEndsOnlyWhileItsChunksHaveACopy() {
-    ChunkAllocator allocator = cluster.content.allocator(cluster.files.order(PUT));
+    ChunkAllocator allocator = cluster.content.allocator(cluster.files.prepareWrite(PUT));
     ChunkAllocator.Placement placement =
         allocator.placement(new ChunkPosition(0, 0, 1, false, false), Set.of());
     Volume volume = placement.volume();

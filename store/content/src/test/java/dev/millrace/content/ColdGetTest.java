@@ -77,7 +77,7 @@ final class ColdGetTest {
     public <R> R query(CatalogQuery<R> query) {
       if (query instanceof CatalogQuery.LocateVersion locate) {
         var get = new CatalogQuery.GetVersion(locate.ref());
-        return CallCodec.readResponse(query, CallCodec.response(get, catalog.query(get)));
+        return CallCodec.readResponse(query, CallCodec.encodeResponse(get, catalog.query(get)));
       }
       return catalog.query(query);
     }

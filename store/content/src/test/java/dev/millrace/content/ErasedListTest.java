@@ -143,8 +143,8 @@ final class ErasedListTest {
     assertThat(list.coversName(file, 7)).isTrue();
     assertThat(list.coversName(file, 8)).isFalse();
     assertThat(list.coversName(new KeyScope(BED.bucket(), "bed2/a"), 7)).isFalse();
-    assertThat(list.since(list).isEmpty()).isTrue();
-    assertThat(list.since(new ErasedList(Map.of(ErasureHashes.name(BED), 6L))).coversName(file, 7))
+    assertThat(list.notIn(list).isEmpty()).isTrue();
+    assertThat(list.notIn(new ErasedList(Map.of(ErasureHashes.name(BED), 6L))).coversName(file, 7))
         .isTrue();
   }
 }

@@ -22,7 +22,7 @@ final class HedgeBudgetTest {
   void whenAllRequestsAreLateOnlyOneInTwentyIsHedged() {
     int hedges = 0;
     for (int i = 0; i < 1000; i++) {
-      hedges += replicaSelector.takeHedge(SLOW, LATE) ? 1 : 0;
+      hedges += replicaSelector.tryAcquireHedge(SLOW, LATE) ? 1 : 0;
       replicaSelector.recordResponse(SLOW, LATE);
     }
     assertThat(hedges).isBetween(50, 50 + ReplicaSelector.SAVED_HEDGES);
@@ -31,10 +31,10 @@ final class HedgeBudgetTest {
   @Test
   void aNodeThatHangsIsPassedOverAlsoWithoutABudget() {
     for (int i = 0; i < ReplicaSelector.SAVED_HEDGES; i++) {
-      assertThat(replicaSelector.takeHedge(SLOW, LATE)).isTrue();
+      assertThat(replicaSelector.tryAcquireHedge(SLOW, LATE)).isTrue();
     }
-    assertThat(replicaSelector.takeHedge(SLOW, LATE)).isFalse();
-    assertThat(replicaSelector.takeHedge(SLOW, ReplicaSelector.OVERDUE_NANOS)).isTrue();
-    assertThat(replicaSelector.takeHedge(SUSPECT, 0)).isTrue();
+    assertThat(replicaSelector.tryAcquireHedge(SLOW, LATE)).isFalse();
+    assertThat(replicaSelector.tryAcquireHedge(SLOW, ReplicaSelector.OVERDUE_NANOS)).isTrue();
+    assertThat(replicaSelector.tryAcquireHedge(SUSPECT, 0)).isTrue();
   }
 }

@@ -21,14 +21,14 @@ final class MemberLatenciesTest {
   void inAChainOnlyTheMemberThatDelaysItIsSlowForTwoMinutes() {
     latencies.markSlowMembers(
         0, List.of(entry(A, SECOND), entry(B, 7 * SECOND), entry(C, 7 * SECOND)), true);
-    assertThat(latencies.slow(119 * SECOND)).containsExactly(B);
-    assertThat(latencies.slow(120 * SECOND)).isEmpty();
+    assertThat(latencies.slowMembers(119 * SECOND)).containsExactly(B);
+    assertThat(latencies.slowMembers(120 * SECOND)).isEmpty();
   }
 
   @Test
   void noMemberIsSlowWhenAllAreOrWhenItTakesAMoment() {
     latencies.markSlowMembers(0, List.of(entry(A, 20 * SECOND), entry(B, 30 * SECOND)), false);
     latencies.markSlowMembers(0, List.of(entry(A, SECOND / 100), entry(B, SECOND)), false);
-    assertThat(latencies.slow(0)).isEmpty();
+    assertThat(latencies.slowMembers(0)).isEmpty();
   }
 }

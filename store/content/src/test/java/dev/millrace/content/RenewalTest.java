@@ -80,7 +80,7 @@ final class RenewalTest {
               .nodes
               .grants(
                   List.of(cluster.stores.getFirst().id()),
-                  Access.toAll(Access.Operation.READ, new VolumeId(1), 0))
+                  Access.toAllChunks(Access.Operation.READ, new VolumeId(1), 0))
               .getFirst();
       int hour = ChunkToken.decode(grant.token().toArray()).orElseThrow().keyNumber();
       keys.addAll(List.of(key(0, hour), key(1, hour)));

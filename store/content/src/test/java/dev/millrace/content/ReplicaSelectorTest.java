@@ -26,7 +26,7 @@ final class ReplicaSelectorTest {
     reach.putAll(Map.of(C, Reachability.SELF, B, Reachability.SAME_MACHINE));
     replicaSelector.recordStart(C);
     assertThat(replicaSelector.order(ALL, 0)).containsExactly(C, B, A);
-    replicaSelector.failed(B, 0);
+    replicaSelector.recordFailure(B, 0);
     assertThat(replicaSelector.order(ALL, 4999 * MILLI)).containsExactly(C, A, B);
     assertThat(replicaSelector.order(ALL, 5000 * MILLI)).containsExactly(C, B, A);
   }
@@ -42,12 +42,12 @@ final class ReplicaSelectorTest {
 
   @Test
   void aRequestIsLateAfterWhatItsNodeUsuallyNeeds() {
-    assertThat(replicaSelector.hedgeNanos(A)).isEqualTo(20 * MILLI);
+    assertThat(replicaSelector.hedgeDelayNanos(A)).isEqualTo(20 * MILLI);
     for (int i = 0; i < 200; i++) {
       replicaSelector.recordResponse(A, (i % 50 == 0 ? 900 : i % 5 == 0 ? 70 : 1) * MILLI);
     }
-    assertThat(replicaSelector.hedgeNanos(A)).isEqualTo(70 * MILLI);
+    assertThat(replicaSelector.hedgeDelayNanos(A)).isEqualTo(70 * MILLI);
     reach.put(A, Reachability.SILENT);
-    assertThat(replicaSelector.hedgeNanos(A)).isZero();
+    assertThat(replicaSelector.hedgeDelayNanos(A)).isZero();
   }
 }

@@ -145,12 +145,12 @@ final class StripedFilesTest {
     Stored stored = site.store(Site.bytes(5, 4 * FRAME));
     List<ChunkId> chunks = List.of(firstChunk(stored));
     List.of(0, 1).forEach(position -> member(stored, position).lose(shard(stored, position)));
-    assertThat(site.store.transfers().require(chunks))
+    assertThat(site.store.transfers().requireChunks(chunks))
         .singleElement()
         .returns(chunks.getFirst(), ChunkInfo::id)
         .returns(4 * FRAME, ChunkInfo::plainBytes);
     member(stored, 2).lose(shard(stored, 2));
-    assertFails(ErrorCode.CHUNK_GONE, () -> site.store.transfers().require(chunks));
+    assertFails(ErrorCode.CHUNK_GONE, () -> site.store.transfers().requireChunks(chunks));
   }
 
   @Test

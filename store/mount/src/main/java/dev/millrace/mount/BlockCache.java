@@ -29,12 +29,12 @@ public final class BlockCache {
   static final int BLOCK_BYTES = Limits.FRAME_BYTES;
 
   /// The maximum number of blocks prefetched for one reader. They are fetched in two requests.
-  private static final int MAX_AHEAD = 512;
+  private static final int MAX_PREFETCH_BLOCKS = 512;
 
   /// The number of sequentially read blocks after which prefetching starts.
-  private static final int AHEAD_AFTER = 2;
+  private static final int PREFETCH_AFTER_BLOCKS = 2;
 
-  private static final int RANGES_AHEAD_AFTER = 16;
+  private static final int RANGES_PREFETCH_AFTER_BLOCKS = 16;
 
   /// The kernel sends several reads at once, so sequential reads can arrive out of order by up to
   /// this many requests.
@@ -89,13 +89,13 @@ public final class BlockCache {
 
   /// Opens a file for reading. Nothing is fetched until the first read.
   public FileTree.Handle open(long sizeBytes, Source source) {
-    return new Reader(sizeBytes, source, AHEAD_AFTER);
+    return new Reader(sizeBytes, source, PREFETCH_AFTER_BLOCKS);
   }
 
   /// Opens a file for a program that reads selected ranges, such as the columns of a Parquet file.
   /// A few adjacent ranges don't trigger prefetching.
   public FileTree.Handle openForRanges(long sizeBytes, Source source) {
-    return new Reader(sizeBytes, source, RANGES_AHEAD_AFTER);
+    return new Reader(sizeBytes, source, RANGES_PREFETCH_AFTER_BLOCKS);
   }
 
   @GuardedBy("this")
@@ -165,7 +165,7 @@ public final class BlockCache {
   private final class Reader implements FileTree.Handle {
     private final long sizeBytes;
     private final Source source;
-    private final int aheadAfter;
+    private final int prefetchAfterBlocks;
 
     /// The first and highest blocks of the current sequential run.
     private long first;
@@ -178,8 +178,8 @@ public final class BlockCache {
     private boolean streaming;
     private boolean closed;
 
-    Reader(long sizeBytes, Source source, int aheadAfter) {
-      this.aheadAfter = aheadAfter;
+    Reader(long sizeBytes, Source source, int prefetchAfterBlocks) {
+      this.prefetchAfterBlocks = prefetchAfterBlocks;
       this.sizeBytes = sizeBytes;
       this.source = source;
     }
@@ -231,7 +231,7 @@ public final class BlockCache {
         aheadEnd = 0;
       }
       highest = Math.max(highest, index);
-      setStreaming(highest - first >= aheadAfter);
+      setStreaming(highest - first >= prefetchAfterBlocks);
     }
 
     @GuardedBy("BlockCache.this")
@@ -247,13 +247,13 @@ public final class BlockCache {
       if (!streaming) {
         return List.of();
       }
-      long share = Math.clamp(capacity / (2L * sequentialReaders), 2, MAX_AHEAD);
-      long half = Math.min(highest - first, share / 2);
+      long share = Math.clamp(capacity / (2L * sequentialReaders), 2, MAX_PREFETCH_BLOCKS);
+      long halfWindowBlocks = Math.min(highest - first, share / 2);
       long from = Math.max(aheadEnd, highest + 1);
-      if (from > highest + half || pendingBlocks + half > capacity / 2) {
+      if (from > highest + halfWindowBlocks || pendingBlocks + halfWindowBlocks > capacity / 2) {
         return List.of();
       }
-      long end = Math.min(from + half, Math.ceilDiv(sizeBytes, BLOCK_BYTES));
+      long end = Math.min(from + halfWindowBlocks, Math.ceilDiv(sizeBytes, BLOCK_BYTES));
       List<Block> run = new ArrayList<>();
       for (long next = from; next < end && !blocks.containsKey(new Key(this, next)); next++) {
         run.add(addPendingBlock(this, next));

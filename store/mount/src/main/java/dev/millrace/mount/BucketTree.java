@@ -90,7 +90,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
 
   /// Returns the operations with which this process tells the mount about files that its own jobs
   /// have changed in the store.
-  public TreeSync sync() {
+  public TreeSync treeSync() {
     return new TreeSync(local, lookupCache, times);
   }
 
@@ -101,14 +101,14 @@ public final class BucketTree implements FileTree, AutoCloseable {
 
   /// Returns whether the store has no file under the prefix. Fails if the bucket can't be listed.
   public boolean isEmpty() {
-    return store.under("", 1).isEmpty();
+    return store.filesUnder("", 1).isEmpty();
   }
 
   /// Returns the names of the open files that have unsaved changes.
-  public List<String> unsaved() {
+  public List<String> unsavedFileNames() {
     return local.filesUnder("").entrySet().stream()
-        .filter(open -> open.getValue().unsaved())
-        .map(open -> store.name(open.getKey()))
+        .filter(open -> open.getValue().hasUnsavedChanges())
+        .map(open -> store.displayName(open.getKey()))
         .sorted()
         .toList();
   }
@@ -188,7 +188,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     return names(
             path,
             MAX_NAMES,
-            (name, found) -> lookupCache.put(TreePaths.inside(path, name), found, stamp))
+            (name, found) -> lookupCache.put(TreePaths.join(path, name), found, stamp))
         .orElseThrow(EOVERFLOW::errnoException);
   }
 
@@ -247,7 +247,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     OpenFile file =
         open.orElseGet(() -> {
           Found.File current = file(path);
-          store.opened(current);
+          store.recordRead(current);
           return local.acquire(path, () -> OpenFile.of(parts, path, current));
         });
     try {
@@ -329,11 +329,11 @@ public final class BucketTree implements FileTree, AutoCloseable {
           FileAttributes changed = change.apply(current.attributes());
           if (!changed.equals(current.attributes())) {
             Found.File copy = store.setAttributes(current, changed);
-            local.file(path).ifPresent(open -> open.copied(copy));
+            local.file(path).ifPresent(open -> open.rebaseOnCopy(copy));
             lookupCache.forget(path);
           }
         };
-    local.file(path).ifPresentOrElse(open -> open.change(change, inStore), inStore);
+    local.file(path).ifPresentOrElse(open -> open.changeAttributes(change, inStore), inStore);
   }
 
   @Override
@@ -383,7 +383,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
 
   /// Stores a marker for the parent folder of a path that is about to be removed, if the folder
   /// would otherwise disappear.
-  private void keepFolderOf(String path) {
+  private void preserveParentFolder(String path) {
     String folder = TreePaths.parent(path);
     if (store.isLastInFolder(path)) {
       try {
@@ -401,7 +401,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
   @Override
   public void removeFolder(String path) {
     Optional<Found.File> marker = requireEmpty(path);
-    keepFolderOf(path);
+    preserveParentFolder(path);
     marker.ifPresent(store::delete);
     local.dropFolder(path);
     removed(path);
@@ -411,7 +411,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
   ///
   /// @return the folder's marker object, whose key is the folder's name followed by `/`
   private Optional<Found.File> requireEmpty(String path) {
-    List<Found.File> inside = store.under(path, 2);
+    List<Found.File> inside = store.filesUnder(path, 2);
     if (local.hasNamesUnder(path)
         || inside.stream().anyMatch(file -> !store.path(file).equals(path + "/"))) {
       throw ENOTEMPTY.errnoException();
@@ -424,10 +424,10 @@ public final class BucketTree implements FileTree, AutoCloseable {
     Optional<OpenFile> open = local.file(path);
     if (open.isEmpty()) {
       Found.File stored = file(path);
-      keepFolderOf(path);
+      preserveParentFolder(path);
       store.delete(stored);
     } else {
-      keepFolderOf(path);
+      preserveParentFolder(path);
       open.get().remove();
     }
     removed(path);
@@ -442,7 +442,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
   @Override
   public void rename(String from, String to) {
     if (!TreePaths.parent(from).equals(TreePaths.parent(to))) {
-      keepFolderOf(from);
+      preserveParentFolder(from);
     }
     boolean replaces = !(lookUp(to) instanceof Found.Nothing);
     try {
@@ -469,7 +469,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
   private void renameFolder(String from, String to) {
     requireEmpty(to);
     local.filesUnder(from).values().forEach(OpenFile::store);
-    List<Found.File> inside = store.under(from, Limits.PAGE_ENTRIES);
+    List<Found.File> inside = store.filesUnder(from, Limits.PAGE_ENTRIES);
     if (inside.size() == Limits.PAGE_ENTRIES) {
       throw EXDEV.errnoException();
     }
@@ -488,7 +488,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     files.forEach(file -> store.key(moved.apply(store.path(file))));
     for (Found.File file : files) {
       Found.File movedFile = store.move(file, moved.apply(store.path(file)));
-      local.file(store.path(file)).ifPresent(open -> open.copied(movedFile));
+      local.file(store.path(file)).ifPresent(open -> open.rebaseOnCopy(movedFile));
     }
   }
 

@@ -25,9 +25,9 @@ final class FolderTimes {
 
   /// How long a listing stays valid, per page of names: a folder that takes three pages to list is
   /// listed again after three seconds.
-  private static final Duration KEPT_PER_PAGE = Duration.ofSeconds(1);
+  private static final Duration LISTING_VALIDITY_PER_PAGE = Duration.ofSeconds(1);
 
-  private static final Duration KEPT_IF_TOO_LARGE = Duration.ofMinutes(10);
+  private static final Duration OVERSIZED_LISTING_VALIDITY = Duration.ofMinutes(10);
 
   /// The base time of a folder that contains only folders.
   private static final Instant WITHOUT_FILES = Instant.parse("2000-01-01T00:00:00Z");
@@ -43,9 +43,9 @@ final class FolderTimes {
 
   /// What is known about one folder.
   ///
-  /// @param sum the sum of the names' hashes, or empty if the names aren't known
+  /// @param nameHashSum the sum of the names' hashes, or empty if the names aren't known
   /// @param dueNanos when the folder must be listed again
-  private record State(Instant time, Optional<Long> sum, long dueNanos) {}
+  private record State(Instant time, Optional<Long> nameHashSum, long dueNanos) {}
 
   private final Clock clock;
   private final Instant mounted;
@@ -81,7 +81,7 @@ final class FolderTimes {
   /// Makes the next call list this folder again.
   synchronized void expire(String folder) {
     State old = state(folder);
-    folders.put(folder, new State(old.time(), old.sum(), clock.nanoTime()));
+    folders.put(folder, new State(old.time(), old.nameHashSum(), clock.nanoTime()));
   }
 
   /// Makes the next calls list every folder again. This only applies to derived times, because
@@ -114,28 +114,32 @@ final class FolderTimes {
       return; // The listing may predate a concurrent change.
     }
     Optional<Set<String>> names = contents.map(Contents::names);
-    Optional<Long> sum = names.map(all -> all.stream().mapToLong(TreePaths::hash).sum());
+    Optional<Long> nameHashSum = names.map(all -> all.stream().mapToLong(TreePaths::hash).sum());
     Duration validFor =
         names
-            .map(all -> KEPT_PER_PAGE.multipliedBy(1L + all.size() / Limits.PAGE_ENTRIES))
-            .orElse(KEPT_IF_TOO_LARGE);
+            .map(all ->
+                LISTING_VALIDITY_PER_PAGE.multipliedBy(1L + all.size() / Limits.PAGE_ENTRIES))
+            .orElse(OVERSIZED_LISTING_VALIDITY);
     Instant time;
     if (derived && contents.isPresent()) {
-      time = derive(contents.get(), sum.orElseThrow());
+      time = derive(contents.get(), nameHashSum.orElseThrow());
     } else {
-      time = before.sum().isEmpty() || before.sum().equals(sum) ? before.time() : nextUniqueTime();
+      time =
+          before.nameHashSum().isEmpty() || before.nameHashSum().equals(nameHashSum)
+              ? before.time()
+              : nextUniqueTime();
     }
-    folders.put(folder, new State(time, sum, clock.nanoTime() + validFor.toNanos()));
+    folders.put(folder, new State(time, nameHashSum, clock.nanoTime() + validFor.toNanos()));
   }
 
   /// Records that this mount created a name.
   void added(String path) {
-    update(TreePaths.parent(path), nextUniqueTime(), TreePaths.hash(TreePaths.last(path)));
+    update(TreePaths.parent(path), nextUniqueTime(), TreePaths.hash(TreePaths.fileName(path)));
   }
 
   /// Records that this mount removed a name.
   void removed(String path) {
-    update(TreePaths.parent(path), nextUniqueTime(), -TreePaths.hash(TreePaths.last(path)));
+    update(TreePaths.parent(path), nextUniqueTime(), -TreePaths.hash(TreePaths.fileName(path)));
   }
 
   /// Records that this mount put a different folder at a path.
@@ -149,7 +153,8 @@ final class FolderTimes {
 
   private synchronized void update(String folder, Instant time, long difference) {
     State old = state(folder);
-    folders.put(folder, new State(time, old.sum().map(sum -> sum + difference), old.dueNanos()));
+    folders.put(
+        folder, new State(time, old.nameHashSum().map(sum -> sum + difference), old.dueNanos()));
   }
 
   private synchronized State state(String folder) {

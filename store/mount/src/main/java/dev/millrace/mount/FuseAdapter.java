@@ -123,7 +123,7 @@ final class FuseAdapter implements FuseOperations {
           Entry entry =
               byHandle ? handle(Objects.requireNonNull(file)).stat() : tree.stat(treePath(path));
           if (writable && !byHandle) {
-            NativeFields.setInode(stat, inodes.of(treePath(path)));
+            NativeFields.setInode(stat, inodes.inodeOf(treePath(path)));
           }
           stat.setMode(type(entry.kind()) | entry.mode());
           stat.setNLink((short) Math.min(Short.MAX_VALUE, entry.links()));
@@ -156,7 +156,7 @@ final class FuseAdapter implements FuseOperations {
           Map<String, Entry.Kind> names = tree.list(folder);
           fill(filler, ".", folder, Entry.Kind.FOLDER);
           fill(filler, "..", TreePaths.parent(folder), Entry.Kind.FOLDER);
-          names.forEach((name, kind) -> fill(filler, name, TreePaths.inside(folder, name), kind));
+          names.forEach((name, kind) -> fill(filler, name, TreePaths.join(folder, name), kind));
         });
   }
 
@@ -165,7 +165,7 @@ final class FuseAdapter implements FuseOperations {
         stat -> {
           stat.setMode(type(kind));
           if (writable) {
-            NativeFields.setInode(stat, inodes.of(path));
+            NativeFields.setInode(stat, inodes.inodeOf(path));
           }
         };
     if (filler.fill(name, facts, 0, 0) != 0) {

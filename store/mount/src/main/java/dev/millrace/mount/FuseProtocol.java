@@ -175,7 +175,8 @@ final class FuseProtocol {
         case ACCESS -> access(in.getInt());
         case STATFS -> FuseMessages.statfsOut(out, inMountRoot() ? 0 : tree().freeBytes());
         case READLINK -> out.put(tree().readLink(inode));
-        case SYMLINK -> replyWithEntry(tree().makeLink(inode, fileName(in), FuseMessages.text(in)));
+        case SYMLINK ->
+            replyWithEntry(tree().makeSymlink(inode, fileName(in), FuseMessages.text(in)));
         case MKNOD -> makeSpecial();
         case MKDIR -> replyWithEntry(make(Entry.Kind.FOLDER, intAt(0), 8));
         case CREATE -> create();

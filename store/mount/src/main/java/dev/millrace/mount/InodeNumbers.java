@@ -28,14 +28,14 @@ final class InodeNumbers {
 
   /// Returns a path's inode number. A hard link shares its source's number until either of them
   /// changes.
-  long of(String path) {
-    long own = numberIgnoringLinks(path);
-    Optional<String> source = linkSources.get(own);
+  long inodeOf(String path) {
+    long pathNumber = numberIgnoringLinks(path);
+    Optional<String> source = linkSources.get(pathNumber);
     if (source.isPresent() && haveSameAttributes(source.get(), path)) {
       return numberIgnoringLinks(source.get());
     }
-    linkSources.remove(own);
-    return own;
+    linkSources.remove(pathNumber);
+    return pathNumber;
   }
 
   private boolean haveSameAttributes(String one, String other) {
@@ -70,6 +70,7 @@ final class InodeNumbers {
   }
 
   private long slot(String path) {
-    return TreePaths.hash(numberIgnoringLinks(TreePaths.parent(path)) + "/" + TreePaths.last(path));
+    return TreePaths.hash(
+        numberIgnoringLinks(TreePaths.parent(path)) + "/" + TreePaths.fileName(path));
   }
 }

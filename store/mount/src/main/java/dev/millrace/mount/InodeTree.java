@@ -47,7 +47,7 @@ public interface InodeTree {
   /// Creates a file, folder, named pipe or socket.
   Node make(int folder, String name, Entry.Kind kind, int mode);
 
-  Node makeLink(int folder, String name, String target);
+  Node makeSymlink(int folder, String name, String target);
 
   /// Creates a hard link.
   Node link(int inode, int folder, String name);

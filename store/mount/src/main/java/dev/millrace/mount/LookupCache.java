@@ -10,7 +10,7 @@ import java.util.Optional;
 /// Caches successful name lookups for one second. This saves `ls -l` one call per name, and path
 /// resolution one call per folder. Missing names aren't cached. Thread-safe.
 final class LookupCache {
-  private static final Duration KEPT_FOR = Duration.ofSeconds(1);
+  private static final Duration TIME_TO_LIVE = Duration.ofSeconds(1);
   private static final int MAX_NAMES = 20_000;
 
   private record Entry(Found found, long nanos) {}
@@ -30,7 +30,7 @@ final class LookupCache {
   synchronized Optional<Found> get(String path) {
     return names
         .get(path)
-        .filter(entry -> clock.nanoTime() - entry.nanos() < KEPT_FOR.toNanos())
+        .filter(entry -> clock.nanoTime() - entry.nanos() < TIME_TO_LIVE.toNanos())
         .map(Entry::found);
   }
 

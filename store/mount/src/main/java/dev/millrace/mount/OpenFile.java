@@ -58,7 +58,7 @@ final class OpenFile {
   }
 
   private final Parts parts;
-  private volatile Attributes facts;
+  private volatile Attributes currentAttributes;
   private volatile State state = State.STORED;
 
   /// The file's path, or null after the file was removed.
@@ -92,7 +92,7 @@ final class OpenFile {
   private OpenFile(Parts parts, String path, Attributes attributes, Found.@Nullable File stored) {
     this.parts = parts;
     this.path = path;
-    this.facts = attributes;
+    this.currentAttributes = attributes;
     this.base = Optional.ofNullable(stored);
     this.content = stored == null ? null : new StoredBytes(parts.store(), parts.cache(), stored);
   }
@@ -119,7 +119,7 @@ final class OpenFile {
   }
 
   Entry entry() {
-    Attributes now = facts;
+    Attributes now = currentAttributes;
     return entry(now.sizeBytes(), now.createdMillis(), now.attributes());
   }
 
@@ -128,13 +128,13 @@ final class OpenFile {
   }
 
   /// Whether the file has changes that the store lacks.
-  boolean unsaved() {
+  boolean hasUnsavedChanges() {
     return state != State.STORED && !removed();
   }
 
   /// Switches to `copy`, a version created by renaming the file or changing its attributes,
   /// provided that it has the same contents as the current base version.
-  synchronized void copied(Found.File copy) {
+  synchronized void rebaseOnCopy(Found.File copy) {
     if (isBasedOn(copy)) {
       base = Optional.of(copy);
       if (content instanceof StoredBytes stored) {
@@ -177,7 +177,7 @@ final class OpenFile {
         throw new MillraceException(
             ErrorCode.INPUT_CHANGED,
             "%s: someone has stored a newer version since it was read here, and that version was kept: close any programs that have it open, then try again"
-                .formatted(parts.store().name(currentPath)));
+                .formatted(parts.store().displayName(currentPath)));
       }
       if (content instanceof StoredBytes && stored.sizeBytes() > 0) {
         parts.store().retain(stored);
@@ -193,7 +193,7 @@ final class OpenFile {
       FileTree.Handle bytes = content;
       if (bytes instanceof StoredBytes) {
         // An unfinished copy is shorter than its source.
-        long left = Math.clamp(facts.sizeBytes() - offset, 0, target.remaining());
+        long left = Math.clamp(currentAttributes.sizeBytes() - offset, 0, target.remaining());
         target.limit(target.position() + (int) left);
       }
       if (bytes != null) {
@@ -229,8 +229,8 @@ final class OpenFile {
 
   synchronized void write(ByteBuffer source, long offset) {
     long end = offset + source.remaining();
-    spool(facts.sizeBytes()).write(source, offset);
-    changed(Math.max(end, facts.sizeBytes()), State.WRITTEN);
+    spool(currentAttributes.sizeBytes()).write(source, offset);
+    changed(Math.max(end, currentAttributes.sizeBytes()), State.WRITTEN);
   }
 
   /// The stored version that this file equals, if it has no unsaved changes.
@@ -245,7 +245,7 @@ final class OpenFile {
   /// @param offset the position in both files
   /// @return how many bytes were appended, or empty if the caller has to read and write them
   synchronized Optional<Long> appendShared(Found.File source, long offset, long length) {
-    if (offset != facts.sizeBytes()
+    if (offset != currentAttributes.sizeBytes()
         || source.sizeBytes() < MIN_SHARED_BYTES
         || (offset > 0 && !source.equals(copySource))) {
       return Optional.empty();
@@ -261,15 +261,15 @@ final class OpenFile {
 
   /// If this file is empty, stores a copy of `source` under its name without transferring the
   /// bytes. Returns whether it did.
-  synchronized boolean fill(ObjectRef source) {
+  synchronized boolean fillIfEmpty(ObjectRef source) {
     String currentPath = path;
     if (currentPath == null
-        || facts.sizeBytes() > 0
+        || currentAttributes.sizeBytes() > 0
         || !isBasedOn(parts.store().find(currentPath))) {
       return false;
     }
     changed(0, state);
-    switchTo(parts.store().copy(source, currentPath, facts.attributes()));
+    switchTo(parts.store().copy(source, currentPath, currentAttributes.attributes()));
     parts.lookupCache().forget(currentPath);
     return true;
   }
@@ -289,15 +289,15 @@ final class OpenFile {
   private void switchTo(Found.File version) {
     base = Optional.of(version);
     setContent(new StoredBytes(parts.store(), parts.cache(), version));
-    facts = Attributes.of(version);
+    currentAttributes = Attributes.of(version);
     state = State.STORED;
     copySource = null;
     readerSawOutdatedVersion = false;
   }
 
   synchronized void resize(long sizeBytes) {
-    if (sizeBytes != facts.sizeBytes()) {
-      spool(Math.min(sizeBytes, facts.sizeBytes())).resize(sizeBytes);
+    if (sizeBytes != currentAttributes.sizeBytes()) {
+      spool(Math.min(sizeBytes, currentAttributes.sizeBytes())).resize(sizeBytes);
       changed(sizeBytes, State.WRITTEN);
     }
   }
@@ -310,20 +310,20 @@ final class OpenFile {
     if (content instanceof Spool known) {
       return known;
     }
-    Spool made = new Spool(parts.scratch());
+    Spool created = new Spool(parts.scratch());
     try {
       ByteBuffer block = ByteBuffer.allocate((int) Math.min(keptBytes, BlockCache.BLOCK_BYTES));
-      for (long currentPath = 0; currentPath < keptBytes; currentPath += block.capacity()) {
-        read(block.clear(), currentPath);
-        made.write(block.flip(), currentPath);
+      for (long offset = 0; offset < keptBytes; offset += block.capacity()) {
+        read(block.clear(), offset);
+        created.write(block.flip(), offset);
       }
     } catch (RuntimeException e) {
-      made.close();
+      created.close();
       throw e;
     }
-    setContent(made);
+    setContent(created);
     copySource = null;
-    return made;
+    return created;
   }
 
   @GuardedBy("this")
@@ -333,22 +333,25 @@ final class OpenFile {
         new FileAttributes(
             FileAttributes.Kind.FILE,
             Optional.of(Instant.ofEpochMilli(millis)),
-            facts.attributes().mode(),
+            currentAttributes.attributes().mode(),
             false);
-    facts = new Attributes(sizeBytes, millis, attributes);
+    currentAttributes = new Attributes(sizeBytes, millis, attributes);
     state = now;
   }
 
   /// Changes the file's modification time or mode.
   ///
-  /// @param inStore makes the same change to the stored file. It is skipped if a pending put will
-  ///   store the change
-  synchronized void change(UnaryOperator<FileAttributes> change, Runnable inStore) {
+  /// @param finishUploadAndGetStored makes the same change to the stored file. It is skipped if a
+  ///   pending put will store the change
+  synchronized void changeAttributes(UnaryOperator<FileAttributes> change, Runnable inStore) {
     if (state == State.STORED && !removed()) {
       inStore.run();
     }
-    facts =
-        new Attributes(facts.sizeBytes(), facts.createdMillis(), change.apply(facts.attributes()));
+    currentAttributes =
+        new Attributes(
+            currentAttributes.sizeBytes(),
+            currentAttributes.createdMillis(),
+            change.apply(currentAttributes.attributes()));
   }
 
   /// Stores the file's changes, unless it has only been created or truncated. A shell closes a
@@ -376,8 +379,8 @@ final class OpenFile {
       if (abandoned || !isBasedOn(newest)) {
         startNewGeneration(newest);
       } else if (newest instanceof Found.File same) {
-        copied(same);
-        facts = Attributes.of(same);
+        rebaseOnCopy(same);
+        currentAttributes = Attributes.of(same);
       }
     }
     if (truncate || content == null) {
@@ -392,10 +395,12 @@ final class OpenFile {
   private void startNewGeneration(Found newest) {
     base = newest instanceof Found.File file ? Optional.of(file) : Optional.empty();
     setContent(base.map(file -> new StoredBytes(parts.store(), parts.cache(), file)).orElse(null));
-    facts =
+    currentAttributes =
         base.map(Attributes::of)
-            .orElse(new Attributes(0, facts.createdMillis(), facts.attributes()));
-    base.ifPresent(parts.store()::opened);
+            .orElse(
+                new Attributes(
+                    0, currentAttributes.createdMillis(), currentAttributes.attributes()));
+    base.ifPresent(parts.store()::recordRead);
     state = State.STORED;
     copySource = null;
     readerSawOutdatedVersion = false;
@@ -428,15 +433,17 @@ final class OpenFile {
     try {
       Found.File source = copySource;
       if (source != null
-          && source.sizeBytes() == facts.sizeBytes()
+          && source.sizeBytes() == currentAttributes.sizeBytes()
           && isBasedOn(parts.store().find(currentPath))) {
-        switchTo(parts.store().copy(source.ref(), currentPath, facts.attributes()));
+        switchTo(parts.store().copy(source.ref(), currentPath, currentAttributes.attributes()));
       } else {
-        commit(currentPath, spool(facts.sizeBytes()));
+        commit(currentPath, spool(currentAttributes.sizeBytes()));
       }
     } catch (MillraceException e) {
       throw new MillraceException(
-          e.code(), parts.store().name(currentPath) + " could not be stored: " + e.getMessage(), e);
+          e.code(),
+          parts.store().displayName(currentPath) + " could not be stored: " + e.getMessage(),
+          e);
     } finally {
       parts.lookupCache().forget(currentPath);
     }
@@ -448,7 +455,12 @@ final class OpenFile {
     try {
       base =
           Optional.of(
-              store.store(currentPath, base, facts.sizeBytes(), facts.attributes(), bytes::stream));
+              store.store(
+                  currentPath,
+                  base,
+                  currentAttributes.sizeBytes(),
+                  currentAttributes.attributes(),
+                  bytes::stream));
       state = State.STORED;
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.PRECONDITION_FAILED) {
@@ -456,15 +468,15 @@ final class OpenFile {
       }
       Found newest = store.find(currentPath);
       String remedy = "look at that version";
-      if (facts.sizeBytes() > 0) {
+      if (currentAttributes.sizeBytes() > 0) {
         String conflictCopyPath = store.conflictPath(currentPath);
         store.store(
             conflictCopyPath,
             Optional.empty(),
-            facts.sizeBytes(),
-            facts.attributes(),
+            currentAttributes.sizeBytes(),
+            currentAttributes.attributes(),
             bytes::stream);
-        remedy = "merge it with yours, which is kept as " + store.name(conflictCopyPath);
+        remedy = "merge it with yours, which is kept as " + store.displayName(conflictCopyPath);
       }
       startNewGeneration(newest);
       throw new MillraceException(

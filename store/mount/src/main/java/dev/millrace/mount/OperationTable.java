@@ -85,16 +85,18 @@ final class OperationTable {
   }
 
   private void fill() throws ReflectiveOperationException {
-    var own = MethodHandles.lookup();
-    set(MKNOD, own.bind(this, "mknod", MKNOD.signature().toMethodType()));
-    set(LINK, own.bind(this, "link", LINK.signature().toMethodType()));
-    set(FALLOCATE, own.bind(this, "fallocate", FALLOCATE.signature().toMethodType()));
+    var lookup = MethodHandles.lookup();
+    set(MKNOD, lookup.bind(this, "mknod", MKNOD.signature().toMethodType()));
+    set(LINK, lookup.bind(this, "link", LINK.signature().toMethodType()));
+    set(FALLOCATE, lookup.bind(this, "fallocate", FALLOCATE.signature().toMethodType()));
     MethodType copyType = COPY_FILE_RANGE.signature().toMethodType().dropParameterTypes(0, 1);
     set(
         COPY_FILE_RANGE,
-        MethodHandles.dropArguments(own.bind(this, "copyRange", copyType), 0, MemorySegment.class));
+        MethodHandles.dropArguments(
+            lookup.bind(this, "copyRange", copyType), 0, MemorySegment.class));
     MethodHandle orNoPath =
-        own.bind(this, "orNoPath", MethodType.methodType(MemorySegment.class, MemorySegment.class));
+        lookup.bind(
+            this, "orNoPath", MethodType.methodType(MemorySegment.class, MemorySegment.class));
     for (Slot slot : WITH_OPTIONAL_PATH) {
       MethodHandle original =
           Linker.nativeLinker()

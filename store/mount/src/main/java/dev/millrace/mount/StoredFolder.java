@@ -105,7 +105,7 @@ final class StoredFolder {
     }
     ListPage page = page(path, request(key, "/").limitedTo(LOOKUP_ENTRIES));
     if (page.commonPrefixes().contains(key + "/")
-        || (page.next().isPresent() && !under(path, 1).isEmpty())) {
+        || (page.next().isPresent() && !filesUnder(path, 1).isEmpty())) {
       return new Found.Folder();
     }
     return page.entries().stream()
@@ -162,7 +162,7 @@ final class StoredFolder {
   }
 
   /// Returns up to `maxEntries` files at any depth under a folder.
-  List<Found.File> under(String folder, int maxEntries) {
+  List<Found.File> filesUnder(String folder, int maxEntries) {
     return page(folder, request(folderPrefix(folder), "").limitedTo(maxEntries)).entries().stream()
         .map(this::file)
         .toList();
@@ -270,7 +270,7 @@ final class StoredFolder {
     return file;
   }
 
-  void opened(Found.File file) {
+  void recordRead(Found.File file) {
     reads.add(file.ref(), file.sizeBytes());
   }
 
@@ -336,12 +336,12 @@ final class StoredFolder {
   }
 
   private boolean isTooLong(String path) {
-    return TreePaths.last(path).getBytes(UTF_8).length > FuseAdapter.NAME_BYTES
+    return TreePaths.fileName(path).getBytes(UTF_8).length > FuseAdapter.NAME_BYTES
         || (prefix + path).getBytes(UTF_8).length > Limits.KEY_BYTES;
   }
 
   /// Returns a path's full name for use in messages.
-  String name(String path) {
+  String displayName(String path) {
     return Text.printable(bucket + "/" + prefix + path);
   }
 
@@ -363,7 +363,7 @@ final class StoredFolder {
   }
 
   private <T> T call(String path, Function<Deadline.Progress, T> work) {
-    return deadline.call(name(path), work);
+    return deadline.call(displayName(path), work);
   }
 
   private Found.File file(Listed listed) {

@@ -12,11 +12,11 @@ final class TreePaths {
     return path.substring(0, Math.max(0, path.lastIndexOf('/')));
   }
 
-  static String last(String path) {
+  static String fileName(String path) {
     return path.substring(path.lastIndexOf('/') + 1);
   }
 
-  static String inside(String folder, String name) {
+  static String join(String folder, String name) {
     return folder.isEmpty() ? name : folder + "/" + name;
   }
 

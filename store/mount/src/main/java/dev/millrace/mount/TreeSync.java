@@ -29,7 +29,9 @@ public final class TreeSync {
     local
         .filesUnder("")
         .forEach((path, file) -> {
-          if (file.unsaved() && file.entry().sizeBytes() <= maxBytes && pathFilter.test(path)) {
+          if (file.hasUnsavedChanges()
+              && file.entry().sizeBytes() <= maxBytes
+              && pathFilter.test(path)) {
             file.storeUnlessFailed();
           }
         });
@@ -69,7 +71,7 @@ public final class TreeSync {
   /// Gives an open, empty file the bytes of a stored version without transferring them.
   ///
   /// @return false if no such file is open at this path
-  public boolean fill(String path, ObjectRef source) {
-    return local.file(path).map(file -> file.fill(source)).orElse(false);
+  public boolean fillEmptyFile(String path, ObjectRef source) {
+    return local.file(path).map(file -> file.fillIfEmpty(source)).orElse(false);
   }
 }

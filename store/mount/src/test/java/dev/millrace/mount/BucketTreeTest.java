@@ -89,7 +89,7 @@ final class BucketTreeTest {
         compare(tree);
         if (round % 50 == 0) {
           List.copyOf(opened).forEach(this::close);
-          assertThat(tree.unsaved()).isEmpty();
+          assertThat(tree.unsavedFileNames()).isEmpty();
           try (BucketTree other = mount()) {
             assertThat(walk(other, "")).isEqualTo(expected());
           }
@@ -186,15 +186,15 @@ final class BucketTreeTest {
     put("in/a", "a");
     put("in/b", "b");
     try (BucketTree first = mount()) {
-      first.sync().useStableFolderTimes();
+      first.treeSync().useStableFolderTimes();
       Instant before = first.stat("in").modified();
       store.delete(LAB, new ObjectKey("top/in/a"));
-      first.sync().refresh(List.of("in/a"));
+      first.treeSync().refresh(List.of("in/a"));
       Instant after = first.stat("in").modified();
       assertThat(after).isNotEqualTo(before);
       clock.advanceMillis(3_600_000);
       try (BucketTree second = mount()) {
-        second.sync().useStableFolderTimes();
+        second.treeSync().useStableFolderTimes();
         assertThat(second.stat("in").modified()).isEqualTo(after);
       }
     }

@@ -65,10 +65,10 @@ public final class AnyNodeChunks implements ChunkService {
     for (Member member : view.map().with(Role.STORAGE)) {
       try {
         if (member.liveness() != Liveness.LOST) {
-          Optional<EncryptedChunk> whole =
+          Optional<EncryptedChunk> assembled =
               assembly.add(peers.call(member.id(), RestoreCalls.CHUNK, id, TIMEOUT));
-          if (whole.isPresent()) {
-            return whole.get();
+          if (assembled.isPresent()) {
+            return assembled.get();
           }
         }
       } catch (MillraceException e) {

@@ -76,7 +76,7 @@ public final class CatalogCopier {
   /// only after a checkpoint. A steady trickle of changes reaches this number in 28 hours.
   static final int LOG_COPIES_PER_CHECKPOINT = 10_000;
 
-  private static final int REMOVALS_AT_ONCE = 32;
+  private static final int CONCURRENT_REMOVALS = 32;
 
   /// Once this many log bytes have accumulated, they are copied without waiting for the interval.
   /// This is far less than the size at which the log purges old entries. If entries were purged
@@ -109,9 +109,9 @@ public final class CatalogCopier {
   private long logCopies;
   private long logBytes;
   private long checkpointBytes;
-  private long steppedNanos;
-  private long steppedBytes;
-  private long checkedNanos;
+  private long lastStepNanos;
+  private long logBytesAtLastStep;
+  private long lastLossCheckNanos;
 
   /// The catalog to back up, and the store that receives the copies.
   ///
@@ -133,8 +133,8 @@ public final class CatalogCopier {
     this.expiryClock = expiryClock;
     this.changeCount = changeCount;
     this.scratch = scratch;
-    this.steppedNanos = clock.nanoTime();
-    this.checkedNanos = steppedNanos;
+    this.lastStepNanos = clock.nanoTime();
+    this.lastLossCheckNanos = lastStepNanos;
   }
 
   /// Requests the next copy within [#EXPEDITED_INTERVAL], regardless of the normal interval. Any
@@ -146,10 +146,10 @@ public final class CatalogCopier {
   /// Runs [#step] if the last step was at least `every` ago, a copy has been expedited, or many
   /// changes have accumulated.
   public void stepWhenDue(Duration every) {
-    long idleNanos = clock.nanoTime() - steppedNanos;
+    long idleNanos = clock.nanoTime() - lastStepNanos;
     if (idleNanos >= every.toNanos()
         || (idleNanos >= EXPEDITED_INTERVAL.toNanos() && expedited.getAndSet(false))
-        || backup.executedBytes() - steppedBytes >= EXPEDITE_BYTES) {
+        || backup.executedBytes() - logBytesAtLastStep >= EXPEDITE_BYTES) {
       step();
     } else {
       DutyRun.skipped();
@@ -161,17 +161,17 @@ public final class CatalogCopier {
   ///
   /// @throws MillraceException when a copy could not be made; the next step tries again
   public void step() {
-    steppedNanos = clock.nanoTime();
-    steppedBytes = backup.executedBytes();
-    long now = changeCount.getAsLong();
-    if (steppedNanos - checkedNanos >= LOSS_CHECK_INTERVAL.toNanos()) {
-      checkedNanos = steppedNanos;
+    lastStepNanos = clock.nanoTime();
+    logBytesAtLastStep = backup.executedBytes();
+    long changes = changeCount.getAsLong();
+    if (lastStepNanos - lastLossCheckNanos >= LOSS_CHECK_INTERVAL.toNanos()) {
+      lastLossCheckNanos = lastStepNanos;
       if (content.losses().anyMayBeLost()) {
         findLastCopy();
       }
       checkpointDue |= needsCheckpointAfterErasure();
     }
-    if (now == changesCopied && !checkpointDue) {
+    if (changes == changesCopied && !checkpointDue) {
       return;
     }
     if (copiedIndex < 0) {
@@ -184,7 +184,7 @@ public final class CatalogCopier {
         || !copyLog(Long.MAX_VALUE)) {
       copyCheckpoint();
     }
-    changesCopied = now;
+    changesCopied = changes;
   }
 
   /// Finds the last copy that an earlier process made in the current lineage, in order to continue
@@ -204,7 +204,7 @@ public final class CatalogCopier {
     boolean due = !isTagged(last.get());
     LostChunks losses = content.losses();
     boolean anyLost = losses.anyMayBeLost();
-    Predicate<Copy> lost = copy -> anyLost && losses.affect(copy.ref(), catalog);
+    Predicate<Copy> lost = copy -> anyLost && losses.anyLostIn(copy.ref(), catalog);
     due |= lost.test(last.get());
     long end = last.get().name().lastIndex();
     checkpointBytes = last.get().sizeBytes();
@@ -236,19 +236,19 @@ public final class CatalogCopier {
     if (lists.isEmpty()) {
       return false;
     }
-    var lives =
+    var lineagePrefixes =
         new ListRequest(
             BucketName.CATALOG, "life/", "/", false, Optional.empty(), Limits.PAGE_ENTRIES);
-    LongSummaryStatistics made =
-        catalog.query(new CatalogQuery.ListObjects(lives)).commonPrefixes().stream()
+    LongSummaryStatistics checkpointTimes =
+        catalog.query(new CatalogQuery.ListObjects(lineagePrefixes)).commonPrefixes().stream()
             .flatMap(life -> copies(ListRequest.all(BucketName.CATALOG, life + "checkpoint/")))
             .mapToLong(copy -> ((CopyName.Checkpoint) copy.name()).madeMillis())
             .summaryStatistics();
     // Assume that the erasure ended an hour after the list of erased files was written, because the
     // list is written before the files are destroyed.
     long endedMillis = lists.getFirst().createdMillis() + Duration.ofHours(1).toMillis();
-    return made.getMin() <= endedMillis
-        && clock.currentMillis() - made.getMax() >= Duration.ofDays(1).toMillis();
+    return checkpointTimes.getMin() <= endedMillis
+        && clock.currentMillis() - checkpointTimes.getMax() >= Duration.ofDays(1).toMillis();
   }
 
   private boolean isTagged(Copy copy) {
@@ -319,15 +319,15 @@ public final class CatalogCopier {
   /// Keeps copying the log during a long operation. Otherwise, entries could be purged before they
   /// are copied, and the gap would immediately require another checkpoint.
   private void copyLogMeanwhile() {
-    if (clock.nanoTime() - steppedNanos >= EXPEDITED_INTERVAL.toNanos()
-        || backup.executedBytes() - steppedBytes >= EXPEDITE_BYTES) {
+    if (clock.nanoTime() - lastStepNanos >= EXPEDITED_INTERVAL.toNanos()
+        || backup.executedBytes() - logBytesAtLastStep >= EXPEDITE_BYTES) {
       copyLogOrWarn();
     }
   }
 
   private void copyLogOrWarn() {
-    steppedNanos = clock.nanoTime();
-    steppedBytes = backup.executedBytes();
+    lastStepNanos = clock.nanoTime();
+    logBytesAtLastStep = backup.executedBytes();
     try {
       if (copiedIndex >= 0) {
         var _ = copyLog(Long.MAX_VALUE); // The next step will notice any gap.
@@ -417,7 +417,7 @@ public final class CatalogCopier {
         .filter(copy -> expired.test(copy.name()))
         .gather(
             Gatherers.mapConcurrent(
-                REMOVALS_AT_ONCE,
+                CONCURRENT_REMOVALS,
                 copy ->
                     catalog.execute(
                         new CatalogCommand.DestroyVersion(

@@ -51,16 +51,18 @@ record CatalogCopy(CopyName name, Salvaged content) {
         public CatalogCopy read(DataInput in) throws IOException {
           List<Extent> extents = new ArrayList<>();
           for (int left = in.readInt(); left > 0; left--) {
-            extents.add(new Extent(SortFields.chunk(in), in.readInt()));
+            extents.add(new Extent(SortFields.readChunkId(in), in.readInt()));
           }
           var content =
               new Salvaged(
                   BucketName.CATALOG,
                   new ObjectKey(in.readUTF()),
-                  new VersionId(SortFields.id(in)),
-                  SortFields.key(in),
+                  new VersionId(SortFields.readId(in)),
+                  SortFields.readKey(in),
                   new Manifest(extents, Optional.empty(), OptionalLong.empty()));
-          return of(content).orElseThrow().in(new Lineage(in.readLong(), SortFields.id(in)));
+          return of(content)
+              .orElseThrow()
+              .withLineage(new Lineage(in.readLong(), SortFields.readId(in)));
         }
       };
 
@@ -71,8 +73,8 @@ record CatalogCopy(CopyName name, Salvaged content) {
         .map(name -> new CatalogCopy(name, salvaged));
   }
 
-  CatalogCopy in(Lineage lineage) {
-    return new CatalogCopy(name.in(lineage), content);
+  CatalogCopy withLineage(Lineage lineage) {
+    return new CatalogCopy(name.withLineage(lineage), content);
   }
 
   /// Returns the position of the copy's last entry.

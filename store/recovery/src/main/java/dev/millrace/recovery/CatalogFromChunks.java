@@ -76,7 +76,7 @@ public final class CatalogFromChunks {
       salvage.assemble(
           salvaged -> add(salvaged, rebuild, found),
           first -> found.incomplete += first.bucket().equals(BucketName.CATALOG) ? 0 : 1);
-      life = location.nextLife(found.lives.stream());
+      life = location.nextLife(found.lineages.stream());
       found.versions -= rebuild.finish(life).size();
     }
     try {
@@ -92,7 +92,7 @@ public final class CatalogFromChunks {
         found.versions,
         found.incomplete,
         found.unreadable,
-        intactCatalog.map(IntactCatalog::holdings));
+        intactCatalog.map(IntactCatalog::catalogOnlyCounts));
   }
 
   /// Applies the recorded erasures to the rebuilt catalog, because the chunks of erased files may
@@ -110,7 +110,7 @@ public final class CatalogFromChunks {
   /// What a rebuild has found so far.
   private static final class Progress {
     private final Set<BucketName> buckets = new HashSet<>();
-    private final Set<Lineage> lives = new HashSet<>();
+    private final Set<Lineage> lineages = new HashSet<>();
     private long versions;
     private long incomplete;
     private long unreadable;
@@ -118,7 +118,7 @@ public final class CatalogFromChunks {
 
   private void add(Salvaged salvaged, CatalogRebuild rebuild, Progress found) {
     if (salvaged.bucket().equals(BucketName.CATALOG)) {
-      CatalogCopy.of(salvaged).ifPresent(copy -> found.lives.add(copy.name().lineage()));
+      CatalogCopy.of(salvaged).ifPresent(copy -> found.lineages.add(copy.name().lineage()));
       return;
     }
     @Nullable String md5 = md5(salvaged);
@@ -143,7 +143,7 @@ public final class CatalogFromChunks {
     if (intactCatalog.isPresent()) {
       throw MillraceException.invalid(
           "catalog %s: it is complete, and a rebuilt one would lack %s: nothing was changed; for an earlier state use 'millrace catalog restore --to TIME', or add --force to rebuild anyway"
-              .formatted(location.catalog(), describe(intactCatalog.get().holdings())));
+              .formatted(location.catalog(), describe(intactCatalog.get().catalogOnlyCounts())));
     }
     if (new CatalogRecovery(parts, 0, () -> {}).hasReadableCheckpoint()) {
       throw MillraceException.invalid(
@@ -178,7 +178,7 @@ public final class CatalogFromChunks {
       content.open(stored).transferTo(0, stored.sizeBytes(), digest);
       return Text.hex(digest.getMessageDigest().digest());
     } catch (MillraceException e) {
-      if (RecoveryParts.unreadable(e)) {
+      if (RecoveryParts.isMissingOrDamaged(e)) {
         return null;
       }
       throw e;

@@ -46,7 +46,7 @@ final class CatalogLocation {
   }
 
   /// The replaced catalogs, newest last.
-  List<Path> replaced() {
+  List<Path> replacedCatalogs() {
     Path parent = catalog.toAbsolutePath().getParent();
     String prefix = catalog.getFileName() + REPLACED;
     try (Stream<Path> files = parent == null ? Stream.empty() : Files.list(parent)) {
@@ -70,7 +70,7 @@ final class CatalogLocation {
   ///
   /// @param copied the lineages of all backup copies
   long nextLife(Stream<Lineage> copied) {
-    List<Path> folders = new ArrayList<>(replaced());
+    List<Path> folders = new ArrayList<>(replacedCatalogs());
     folders.add(catalog);
     return 1
         + Stream.concat(
@@ -88,8 +88,8 @@ final class CatalogLocation {
   /// @param life the new catalog's life number
   void install(Path target, long life) throws IOException {
     if (Files.exists(catalog)) {
-      CatalogFolder.beginLife(catalog, life + 1);
-      List<Path> earlier = replaced();
+      CatalogFolder.setGeneration(catalog, life + 1);
+      List<Path> earlier = replacedCatalogs();
       long number =
           earlier.isEmpty()
               ? clock.currentMillis()
@@ -98,7 +98,7 @@ final class CatalogLocation {
       Files.move(catalog, aside, StandardCopyOption.ATOMIC_MOVE);
     }
     Files.move(target, catalog, StandardCopyOption.ATOMIC_MOVE);
-    PrivateFile.syncName(catalog);
+    PrivateFile.syncParentFolder(catalog);
   }
 
   static MillraceException failed(IOException e) {

@@ -138,7 +138,7 @@ public final class CatalogRecovery {
         if (upTo.isPresent()) {
           moment = Optional.of(search(history, upTo.get()));
         }
-        Optional<Place> requestedPosition = moment.flatMap(PointInTimeSearch::place);
+        Optional<Place> requestedPosition = moment.flatMap(PointInTimeSearch::bestPosition);
         Optional<Plan> plan =
             moment.isPresent() && requestedPosition.isEmpty()
                 ? Optional.empty()
@@ -148,7 +148,7 @@ public final class CatalogRecovery {
           return Optional.empty();
         }
         if (upTo.isEmpty()) {
-          refuseNewer(history, intactCatalog);
+          refuseIfCatalogIsNewer(history, intactCatalog);
         }
         if (moment.isPresent()
             && requestedPosition.isEmpty()
@@ -159,7 +159,9 @@ public final class CatalogRecovery {
             ? Optional.empty()
             : Optional.of(
                 restore(
-                    history, plan.get(), moment.map(PointInTimeSearch::disagreeing).orElse(0L)));
+                    history,
+                    plan.get(),
+                    moment.map(PointInTimeSearch::contradictingEntries).orElse(0L)));
       } catch (DamagedCopy e) {
         damaged.put(e.copy, String.valueOf(e.getMessage()));
         history = history.without(e.copy);
@@ -172,7 +174,7 @@ public final class CatalogRecovery {
   /// untagged copies can run, and an earlier untagged copy would show up as a gap.
   private boolean taggedCopiesSuffice(CopyHistory tagged, Plan plan) {
     Place end = new Place(plan.base().name().lineage(), Math.min(plan.end(), plan.throughIndex()));
-    return tagged.copies().noneMatch(plan::lacks)
+    return tagged.copies().noneMatch(plan::omits)
         && tagged.last(copy -> !copy.isCheckpoint() && copy.end().compareTo(end) <= 0).stream()
             .flatMap(log -> entriesOrNone(log).stream())
             .anyMatch(
@@ -213,7 +215,7 @@ public final class CatalogRecovery {
       bytes.transferTo(OutputStream.nullOutputStream());
       return true;
     } catch (MillraceException e) {
-      if (RecoveryParts.unreadable(e)) {
+      if (RecoveryParts.isMissingOrDamaged(e)) {
         return false;
       }
       throw e;
@@ -230,7 +232,7 @@ public final class CatalogRecovery {
           .copies(
               scope,
               copy -> {
-                if (copy.name().unmarked()) {
+                if (copy.name().predatesLineages()) {
                   unmarked.add(copy);
                 } else {
                   copies.add(copy);
@@ -252,7 +254,7 @@ public final class CatalogRecovery {
 
   /// Refuses to restore if the existing catalog is intact and in the same lineage as the last copy.
   /// Such a catalog is always newer, if only by the commit of that copy.
-  private void refuseNewer(CopyHistory history, Optional<IntactCatalog> found) {
+  private void refuseIfCatalogIsNewer(CopyHistory history, Optional<IntactCatalog> found) {
     Optional<CatalogCopy> last = history.last(_ -> true);
     if (last.isEmpty() || found.isEmpty()) {
       return;
@@ -303,7 +305,7 @@ public final class CatalogRecovery {
               history, plan, new CatalogRestore.Order(unpacked, plan.throughIndex(), life), target);
       Optional<String> access;
       try (RaftCatalog catalog = RaftCatalog.open(parts.config(target))) {
-        access = parts.keepRevocations(catalog, inUseIsNewest(history));
+        access = parts.reapplyErasuresAndRevocations(catalog, inUseIsNewest(history));
         replayChunkReplacements(
             history, new Place(plan.base().name().lineage(), restored.lastIndex()), catalog);
       }
@@ -318,10 +320,10 @@ public final class CatalogRecovery {
           restored.entries(),
           disagreeing,
           damaged.entrySet().stream()
-              .filter(copy -> !plan.lacks(copy.getKey()))
+              .filter(copy -> !plan.omits(copy.getKey()))
               .map(CatalogRecovery::describe)
               .toList(),
-          lacking(history, plan),
+          describeUnrestoredCopies(history, plan),
           access);
     } catch (IOException e) {
       throw CatalogLocation.failed(e);
@@ -361,7 +363,7 @@ public final class CatalogRecovery {
     Lineage newest = history.last(_ -> true).orElseThrow().name().lineage();
     return clusterLineage == 0
         && CatalogFolder.lineage(location.catalog())
-            .filter(own -> own.compareTo(newest) >= 0)
+            .filter(inUseLineage -> inUseLineage.compareTo(newest) >= 0)
             .isPresent();
   }
 
@@ -374,19 +376,19 @@ public final class CatalogRecovery {
     }
   }
 
-  private List<String> lacking(CopyHistory history, Plan plan) {
+  private List<String> describeUnrestoredCopies(CopyHistory history, Plan plan) {
     List<String> lacking = new ArrayList<>();
     history
         .copies()
-        .filter(plan::lacks)
+        .filter(plan::omits)
         .limit(MAX_LISTED_COPIES)
         .forEach(copy -> lacking.add("copy " + copy + " is intact, but an earlier one is missing"));
-    long more = history.copies().filter(plan::lacks).count() - lacking.size();
+    long more = history.copies().filter(plan::omits).count() - lacking.size();
     if (more > 0) {
       lacking.add(more + " further copies are intact, but an earlier one is missing");
     }
     damaged.entrySet().stream()
-        .filter(copy -> plan.lacks(copy.getKey()))
+        .filter(copy -> plan.omits(copy.getKey()))
         .map(CatalogRecovery::describe)
         .forEach(lacking::add);
     return lacking;
@@ -430,7 +432,7 @@ public final class CatalogRecovery {
   /// Converts a failure into a `DamagedCopy` if it means that the copy's bytes are missing or
   /// damaged.
   private static RuntimeException failureOf(CatalogCopy copy, MillraceException failure) {
-    return RecoveryParts.unreadable(failure) ? new DamagedCopy(copy, failure) : failure;
+    return RecoveryParts.isMissingOrDamaged(failure) ? new DamagedCopy(copy, failure) : failure;
   }
 
   private InputStream stream(CatalogCopy copy) {

@@ -40,7 +40,7 @@ public final class CatalogRollback {
   /// @param name the name of its folder, or empty for the most recently replaced catalog
   /// @throws MillraceException NO_SUCH_FILE if there is no such catalog, or CORRUPT_CATALOG or
   ///   CORRUPT_LOG if it is damaged. The catalog in use is then kept
-  public Result putBack(Optional<String> name) {
+  public Result reinstate(Optional<String> name) {
     var _ = IntactCatalog.find(parts.config(location.catalog())); // rejects a newer release's
     Path folder = find(name);
     long life = new CatalogRecovery(parts, 0, () -> {}).nextLife();
@@ -49,12 +49,12 @@ public final class CatalogRollback {
           ErrorCode.CORRUPT_CATALOG,
           "catalog " + folder + ": it has no identity: it can't be put back");
     }
-    CatalogFolder.beginLife(folder, life);
+    CatalogFolder.setGeneration(folder, life);
     ReferencedChunkCheck.Count count;
     Optional<String> access;
     try (RaftCatalog catalog = RaftCatalog.open(parts.config(folder))) {
       catalog.verify();
-      access = parts.keepRevocations(catalog, true);
+      access = parts.reapplyErasuresAndRevocations(catalog, true);
       count =
           catalog.read(view ->
               ReferencedChunkCheck.count(view, chunk -> parts.disks().stat(chunk).isPresent()));
@@ -77,7 +77,7 @@ public final class CatalogRollback {
   }
 
   private Path find(Optional<String> name) {
-    List<Path> replaced = location.replaced();
+    List<Path> replaced = location.replacedCatalogs();
     if (replaced.isEmpty()) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_FILE,

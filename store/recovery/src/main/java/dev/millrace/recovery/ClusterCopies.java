@@ -75,8 +75,8 @@ public final class ClusterCopies {
         @Override
         public FoundShard read(DataInput in) throws IOException {
           return new FoundShard(
-              SortFields.chunk(in),
-              new VolumePart(new NodeId(SortFields.id(in)), new VolumeId(in.readLong())),
+              SortFields.readChunkId(in),
+              new VolumePart(new NodeId(SortFields.readId(in)), new VolumeId(in.readLong())),
               new ObjectKey(in.readUTF()));
         }
       };
@@ -110,9 +110,9 @@ public final class ClusterCopies {
   }
 
   private void ask(NodeId node) {
-    RestoreCalls.ClusterInfo known;
+    RestoreCalls.ClusterInfo info;
     try {
-      known = peers.call(node, RestoreCalls.CLUSTER_INFO, Done.DONE, FIRST_RESPONSE);
+      info = peers.call(node, RestoreCalls.CLUSTER_INFO, Done.DONE, FIRST_RESPONSE);
     } catch (MillraceException e) {
       if (e.code().kind() != ErrorCode.Kind.RETRYABLE) {
         throw e;
@@ -120,7 +120,7 @@ public final class ClusterCopies {
       missing.add(node);
       return;
     }
-    if (known.hasCatalog()) {
+    if (info.hasCatalog()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
           "catalog: master "
@@ -128,13 +128,13 @@ public final class ClusterCopies {
               + " still has one, which is newer than any copy: nothing was changed; run 'millrace masters recover --only-me' there, or stop that master and move its folder 'catalog' away");
     }
     respondingNodes.add(node);
-    known.absentDisks().forEach(path -> absentDisks.add(path + " of node " + node.brief()));
-    if (known.findsTagged()) {
+    info.absentDisks().forEach(path -> absentDisks.add(path + " of node " + node.brief()));
+    if (info.findsTagged()) {
       nodesSupportingTags.add(node);
     }
     // This master's map may be too old to list all storage nodes.
-    missing.addAll(known.storageNodes());
-    lineage = Math.max(lineage, known.lineage());
+    missing.addAll(info.storageNodes());
+    lineage = Math.max(lineage, info.lineage());
   }
 
   private String missingNames() {
@@ -189,7 +189,7 @@ public final class ClusterCopies {
   private void collect(
       NodeId node, ChunkInfo stored, Disks target, ExternalSort<FoundShard> shards) {
     VolumePart part = new VolumePart(node, stored.id().volume());
-    volumes.found(part);
+    volumes.addPart(part);
     ChunkInfo chunk = ShardHeader.wholeChunkInfo(stored).orElse(stored);
     ChunkId id = chunk.id();
     try {
@@ -203,7 +203,7 @@ public final class ClusterCopies {
         }
       }
     } catch (MillraceException e) {
-      if (!RecoveryParts.unreadable(e)) {
+      if (!RecoveryParts.isMissingOrDamaged(e)) {
         throw e;
       }
     }
@@ -219,10 +219,10 @@ public final class ClusterCopies {
           unread.put(chunk, shard.copy());
           assembly
               .add(peers.call(part.node(), RestoreCalls.CHUNK, chunk.in(part.stored()), TIMEOUT))
-              .ifPresent(whole -> keep(whole, target));
+              .ifPresent(assembled -> keep(assembled, target));
         }
       } catch (MillraceException e) {
-        if (!RecoveryParts.unreadable(e)) {
+        if (!RecoveryParts.isMissingOrDamaged(e)) {
           throw e;
         }
       }
@@ -230,13 +230,13 @@ public final class ClusterCopies {
   }
 
   private void keep(EncryptedChunk chunk, Disks target) {
-    target.enter(chunk.id().volume(), new VolumeEpoch(1, true));
+    target.advanceEpoch(chunk.id().volume(), new VolumeEpoch(1, true));
     target.append(chunk, 1);
     unread.remove(chunk.id());
   }
 
   /// Returns a message that lists the unresponsive nodes and the absent disks, if there are any.
-  public Optional<String> leftOut() {
+  public Optional<String> describeMissingSources() {
     List<String> parts = new ArrayList<>();
     if (!missing.isEmpty()) {
       parts.add("the nodes " + missingNames());
@@ -250,7 +250,7 @@ public final class ClusterCopies {
   }
 
   /// Returns a message for each copy that has a chunk which no node could supply.
-  public List<String> damaged() {
+  public List<String> describeDamagedCopies() {
     return unread.values().stream()
         .map(copy -> "copy " + copy + " is damaged on all its nodes")
         .distinct()

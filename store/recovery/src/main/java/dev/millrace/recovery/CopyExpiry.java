@@ -28,9 +28,9 @@ final class CopyExpiry {
                     .thenComparingLong(CopyName.Checkpoint::index))
             .toList();
     CopyName.@Nullable Checkpoint base = null;
-    long[] made = correctedTimestamps(checkpoints, nowMillis);
-    for (int i = 0; i < made.length; i++) {
-      if (made[i] <= horizonMillis) {
+    long[] timestamps = correctedTimestamps(checkpoints, nowMillis);
+    for (int i = 0; i < timestamps.length; i++) {
+      if (timestamps[i] <= horizonMillis) {
         base = checkpoints.get(i);
       }
     }
@@ -42,17 +42,17 @@ final class CopyExpiry {
   /// lowered to that of a later checkpoint, and then each timestamp is raised to at least that of
   /// its predecessor.
   private static long[] correctedTimestamps(List<CopyName.Checkpoint> checkpoints, long nowMillis) {
-    long[] made = new long[checkpoints.size()];
+    long[] timestamps = new long[checkpoints.size()];
     long next = Long.MAX_VALUE;
-    for (int i = made.length - 1; i >= 0; i--) {
+    for (int i = timestamps.length - 1; i >= 0; i--) {
       long recordedMillis = checkpoints.get(i).madeMillis();
-      made[i] = recordedMillis > nowMillis ? Math.min(recordedMillis, next) : recordedMillis;
-      next = Math.min(next, made[i]);
+      timestamps[i] = recordedMillis > nowMillis ? Math.min(recordedMillis, next) : recordedMillis;
+      next = Math.min(next, timestamps[i]);
     }
-    for (int i = 1; i < made.length; i++) {
-      made[i] = Math.max(made[i], made[i - 1]);
+    for (int i = 1; i < timestamps.length; i++) {
+      timestamps[i] = Math.max(timestamps[i], timestamps[i - 1]);
     }
-    return made;
+    return timestamps;
   }
 
   private static boolean before(CopyName copy, CopyName.Checkpoint oldest) {

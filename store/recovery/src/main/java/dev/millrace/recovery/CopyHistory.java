@@ -32,7 +32,7 @@ record CopyHistory(Supplier<Stream<CatalogCopy>> source) {
   record Plan(CatalogCopy base, long throughIndex, long end, Optional<Place> wanted) {
 
     /// Whether a copy contains requested entries that this plan does not restore.
-    boolean lacks(CatalogCopy copy) {
+    boolean omits(CatalogCopy copy) {
       CopyName name = copy.name();
       boolean within =
           wanted.isEmpty()

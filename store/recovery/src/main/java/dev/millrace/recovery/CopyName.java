@@ -33,7 +33,7 @@ sealed interface CopyName {
   record Checkpoint(Lineage lineage, long index, long madeMillis) implements CopyName {
     @Override
     public ObjectKey key() {
-      return unmarked()
+      return predatesLineages()
           ? new ObjectKey(String.format(Locale.ROOT, "checkpoint/%020d", index))
           : new ObjectKey(
               String.format(
@@ -51,7 +51,7 @@ sealed interface CopyName {
     }
 
     @Override
-    public CopyName in(Lineage other) {
+    public CopyName withLineage(Lineage other) {
       return new Checkpoint(other, index, madeMillis);
     }
   }
@@ -62,11 +62,11 @@ sealed interface CopyName {
     @Override
     public ObjectKey key() {
       String range = String.format(Locale.ROOT, "log/%020d-%020d", firstIndex, lastIndex);
-      return new ObjectKey(unmarked() ? range : lifePrefix() + "/" + range);
+      return new ObjectKey(predatesLineages() ? range : lifePrefix() + "/" + range);
     }
 
     @Override
-    public CopyName in(Lineage other) {
+    public CopyName withLineage(Lineage other) {
       return new Log(other, firstIndex, lastIndex);
     }
   }
@@ -85,9 +85,9 @@ sealed interface CopyName {
   long lastIndex();
 
   /// Returns this name with a different lineage.
-  CopyName in(Lineage other);
+  CopyName withLineage(Lineage other);
 
-  default boolean unmarked() {
+  default boolean predatesLineages() {
     return lineage().life() == UNMARKED;
   }
 

@@ -38,7 +38,7 @@ record ErasedCopies(ErasedList list, boolean damaged) {
       } catch (IOException _) {
         damaged = true;
       } catch (MillraceException e) {
-        if (!RecoveryParts.unreadable(e)) {
+        if (!RecoveryParts.isMissingOrDamaged(e)) {
           throw e;
         }
         damaged = true;

@@ -11,9 +11,9 @@ import java.util.Optional;
 /// A catalog that can be opened and has intact tables.
 ///
 /// @param lineage identifies the history of the catalog's log
-/// @param holdings counts the data that only the catalog has, which a rebuild from the chunks would
-///   lose
-record IntactCatalog(Lineage lineage, CatalogOnlyCounts holdings) {
+/// @param catalogOnlyCounts counts the data that only the catalog has, which a rebuild from the
+///   chunks would lose
+record IntactCatalog(Lineage lineage, CatalogOnlyCounts catalogOnlyCounts) {
   /// Opens the catalog, reads it completely, and closes it. The result is empty when the catalog is
   /// missing or damaged.
   ///

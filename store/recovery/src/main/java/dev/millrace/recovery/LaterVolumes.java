@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 final class LaterVolumes {
   private final TreeMap<Long, Set<VolumePart>> parts = new TreeMap<>();
 
-  void found(VolumePart part) {
+  void addPart(VolumePart part) {
     parts.computeIfAbsent(Shard.owner(part.stored()).value(), _ -> new LinkedHashSet<>()).add(part);
   }
 
@@ -37,7 +37,7 @@ final class LaterVolumes {
       if (restored.query(new CatalogQuery.GetVolume(id)).isEmpty()) {
         Volume added =
             restored.execute(
-                row(id, parts.getOrDefault(number, Set.of(new VolumePart(anyNode, id)))));
+                createCommand(id, parts.getOrDefault(number, Set.of(new VolumePart(anyNode, id)))));
         restored.execute(
             new CatalogCommand.ChangeVolume(added.next(Volume.State.CLOSED, added.members())));
       }
@@ -46,7 +46,7 @@ final class LaterVolumes {
 
   /// Builds the command that creates a volume's record, preferring full copies to shards. If nodes
   /// also hold the volume in another form, a later repair uses that data before deleting it.
-  private static CatalogCommand.CreateVolume row(VolumeId id, Set<VolumePart> found) {
+  private static CatalogCommand.CreateVolume createCommand(VolumeId id, Set<VolumePart> found) {
     List<NodeId> copies = holders(found, id).toList();
     if (!copies.isEmpty()) {
       return new CatalogCommand.CreateVolume(StoragePolicy.AUTO, copies);

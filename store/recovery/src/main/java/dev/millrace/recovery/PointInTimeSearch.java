@@ -50,12 +50,12 @@ final class PointInTimeSearch {
   }
 
   /// Returns the best position, or empty if the requested time is before all entries.
-  Optional<Place> place() {
+  Optional<Place> bestPosition() {
     return best;
   }
 
   /// Returns the number of entries that contradict the best position.
-  long disagreeing() {
+  long contradictingEntries() {
     return laterAtBest + earlier - earlierAtBest;
   }
 }

@@ -77,7 +77,7 @@ public record RecoveryParts(
   ///
   /// @param inUseIsNewest false if the catalog in use may lack acknowledged changes
   /// @return a message for the operator, if there is anything to report
-  Optional<String> keepRevocations(Catalog replacement, boolean inUseIsNewest) {
+  Optional<String> reapplyErasuresAndRevocations(Catalog replacement, boolean inUseIsNewest) {
     if (!inUseIsNewest || IntactCatalog.find(inUse).isEmpty()) {
       return keep(replacement, Optional.empty());
     }
@@ -91,7 +91,8 @@ public record RecoveryParts(
     long erased =
         erasures.applyAsLong(
             replacement, found.list().plus(newest.map(ErasedList::read).orElse(ErasedList.EMPTY)));
-    List<String> notes = new ArrayList<>(revocations.keep(replacement, newest).stream().toList());
+    List<String> notes =
+        new ArrayList<>(revocations.applyTo(replacement, newest).stream().toList());
     if (erased > 0) {
       notes.add("versions that were erased since stay erased: " + erased);
     }
@@ -116,7 +117,7 @@ public record RecoveryParts(
   }
 
   /// Whether a failed read means that bytes are missing or damaged.
-  static boolean unreadable(MillraceException failure) {
+  static boolean isMissingOrDamaged(MillraceException failure) {
     return failure.code().kind() == ErrorCode.Kind.CORRUPT
         || failure.code() == ErrorCode.NO_SUCH_KEY;
   }

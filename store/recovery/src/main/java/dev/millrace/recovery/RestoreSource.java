@@ -105,7 +105,7 @@ public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
     try {
       return disks.stat(id);
     } catch (MillraceException e) {
-      if (!RecoveryParts.unreadable(e)) {
+      if (!RecoveryParts.isMissingOrDamaged(e)) {
         throw e;
       }
       LOG.warn("event=chunk-not-listed chunk={} reason=\"{}\"", id, e.getMessage());

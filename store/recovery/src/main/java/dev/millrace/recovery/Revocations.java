@@ -10,8 +10,8 @@ public interface Revocations {
   /// Applies the revocations to the restored catalog, and returns a message for the operator if
   /// there is anything to report.
   ///
-  /// @param next the restored catalog
+  /// @param restored the restored catalog
   /// @param newest a catalog that has every acknowledged change. If there is none, the most recent
   ///   revocations are unknown
-  Optional<String> keep(Catalog next, Optional<Catalog> newest);
+  Optional<String> applyTo(Catalog restored, Optional<Catalog> newest);
 }

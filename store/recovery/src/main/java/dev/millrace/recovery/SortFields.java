@@ -17,7 +17,7 @@ final class SortFields {
     out.writeLong(id.low());
   }
 
-  static Id128 id(DataInput in) throws IOException {
+  static Id128 readId(DataInput in) throws IOException {
     return new Id128(in.readLong(), in.readLong());
   }
 
@@ -26,7 +26,7 @@ final class SortFields {
     out.writeLong(chunk.local());
   }
 
-  static ChunkId chunk(DataInput in) throws IOException {
+  static ChunkId readChunkId(DataInput in) throws IOException {
     return new ChunkId(in.readLong(), in.readLong());
   }
 
@@ -36,7 +36,7 @@ final class SortFields {
     out.write(key.wrapped().toArray());
   }
 
-  static WrappedKey key(DataInput in) throws IOException {
+  static WrappedKey readKey(DataInput in) throws IOException {
     int number = in.readInt();
     byte[] wrapped = new byte[in.readInt()];
     in.readFully(wrapped);

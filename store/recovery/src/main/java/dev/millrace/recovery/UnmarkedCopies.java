@@ -27,7 +27,7 @@ final class UnmarkedCopies {
 
   /// Returns the copies, each assigned to the log that it belongs to.
   static List<CatalogCopy> assignToLogs(List<CatalogCopy> copies, Reader reader) {
-    return haveConflictingEntries(copies, reader) ? byTime(copies) : copies;
+    return haveConflictingEntries(copies, reader) ? assignByTime(copies) : copies;
   }
 
   private static boolean haveConflictingEntries(List<CatalogCopy> copies, Reader reader) {
@@ -37,7 +37,7 @@ final class UnmarkedCopies {
             .sorted(Comparator.comparingLong(copy -> copy.name().firstIndex()))
             .toList();
     // The entries of the current group of overlapping log copies.
-    Map<Long, Entry> known = new HashMap<>();
+    Map<Long, Entry> entriesByIndex = new HashMap<>();
     long highestIndexSeen = -1;
     for (int i = 0; i < logs.size(); i++) {
       CopyName name = logs.get(i).name();
@@ -45,11 +45,11 @@ final class UnmarkedCopies {
       boolean overlapsAfter =
           i + 1 < logs.size() && logs.get(i + 1).name().firstIndex() <= name.lastIndex();
       if (!overlapsBefore) {
-        known.clear();
+        entriesByIndex.clear();
       }
       if (overlapsBefore || overlapsAfter) {
         for (Entry entry : reader.entries(logs.get(i))) {
-          Entry other = known.putIfAbsent(entry.index(), entry);
+          Entry other = entriesByIndex.putIfAbsent(entry.index(), entry);
           if (other != null && !other.equals(entry)) {
             return true;
           }
@@ -60,7 +60,7 @@ final class UnmarkedCopies {
     return false;
   }
 
-  private static List<CatalogCopy> byTime(List<CatalogCopy> copies) {
+  private static List<CatalogCopy> assignByTime(List<CatalogCopy> copies) {
     List<CatalogCopy> sorted = new ArrayList<>();
     long log = 0;
     long last = -1;
@@ -71,7 +71,7 @@ final class UnmarkedCopies {
         last = -1;
       }
       last = Math.max(last, copy.name().lastIndex());
-      sorted.add(copy.in(new Lineage(CopyName.UNMARKED, new Id128(0, log))));
+      sorted.add(copy.withLineage(new Lineage(CopyName.UNMARKED, new Id128(0, log))));
     }
     return sorted;
   }

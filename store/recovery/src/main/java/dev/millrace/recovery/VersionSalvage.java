@@ -69,18 +69,18 @@ final class VersionSalvage implements AutoCloseable {
         @Override
         public Claim read(DataInput in) throws IOException {
           return new Claim(
-              SortFields.chunk(in),
+              SortFields.readChunkId(in),
               in.readInt(),
               new RecoveryHeader(
                   new BucketName(in.readUTF()),
                   new ObjectKey(in.readUTF()),
-                  new VersionId(SortFields.id(in)),
+                  new VersionId(SortFields.readId(in)),
                   in.readInt(),
                   in.readInt(),
                   in.readLong(),
                   in.readBoolean(),
                   in.readBoolean(),
-                  SortFields.key(in)));
+                  SortFields.readKey(in)));
         }
       };
 

@@ -130,7 +130,7 @@ final class ClusterCopiesTest {
   @Test
   void aDamagedChunkIsTakenFromTheNextNode() throws IOException {
     damage(1);
-    assertThat(collect(false).damaged()).isEmpty();
+    assertThat(collect(false).describeDamagedCopies()).isEmpty();
     assertThat(collected()).containsExactly(COPY);
   }
 
@@ -138,7 +138,8 @@ final class ClusterCopiesTest {
   void aCopyThatIsDamagedEverywhereIsNamed() throws IOException {
     damage(1);
     damage(2);
-    assertThat(collect(false).damaged()).containsExactly("copy key is damaged on all its nodes");
+    assertThat(collect(false).describeDamagedCopies())
+        .containsExactly("copy key is damaged on all its nodes");
   }
 
   @Test
@@ -146,7 +147,8 @@ final class ClusterCopiesTest {
     NodeId silent = nodes.get(1).self();
     cluster.cut(silent);
     assertThatThrownBy(() -> collect(false)).hasMessageContainingAll(silent.brief(), "--force");
-    assertThat(collect(true).leftOut()).contains("restored without the nodes " + silent.brief());
+    assertThat(collect(true).describeMissingSources())
+        .contains("restored without the nodes " + silent.brief());
     assertThat(collected()).containsExactly(COPY);
   }
 
@@ -155,7 +157,8 @@ final class ClusterCopiesTest {
     disks.get(1).noteAbsent(folder.resolve("disk1"));
     String disk = folder.resolve("disk1") + " of node " + nodes.get(1).self().brief();
     assertThatThrownBy(() -> collect(false)).hasMessageContainingAll(disk, "--force");
-    assertThat(collect(true).leftOut()).contains("restored without the disks " + disk);
+    assertThat(collect(true).describeMissingSources())
+        .contains("restored without the disks " + disk);
     assertThat(collected()).containsExactly(COPY);
   }
 
@@ -192,7 +195,7 @@ final class ClusterCopiesTest {
     ChunkId striped = new ChunkId(4, 1);
     StoragePolicy.Erasure policy = new StoragePolicy.Erasure(2, 1);
     EncryptedChunk chunk = encrypted(striped, BucketName.CATALOG, 300_000);
-    List<EncryptedChunk> shards = StripeCoder.cut(chunk, policy);
+    List<EncryptedChunk> shards = StripeCoder.split(chunk, policy);
     store(2, shards.get(1));
     store(1, shards.get(2));
     MemoryCatalog restored = new MemoryCatalog(clock);
@@ -200,7 +203,7 @@ final class ClusterCopiesTest {
     ClusterCopies copies = collect(false);
     copies.addLaterVolumes(restored);
 
-    assertThat(copies.damaged()).isEmpty();
+    assertThat(copies.describeDamagedCopies()).isEmpty();
     assertThat(collected()).containsExactly(COPY, striped);
     byte[] frames = new byte[chunk.encryptedBytes()];
     disks.getFirst().read(striped, 0, 3, frames);
@@ -215,7 +218,7 @@ final class ClusterCopiesTest {
   @Test
   void aStripedChunkIsFoundWithoutAnyCatalog() {
     EncryptedChunk chunk = encrypted(FILE, new BucketName("lab"), 300_000);
-    List<EncryptedChunk> shards = StripeCoder.cut(chunk, new StoragePolicy.Erasure(2, 1));
+    List<EncryptedChunk> shards = StripeCoder.split(chunk, new StoragePolicy.Erasure(2, 1));
     store(1, shards.get(0));
     store(2, shards.get(2));
     byte[] frames = new byte[chunk.encryptedBytes()];
@@ -242,7 +245,7 @@ final class ClusterCopiesTest {
   }
 
   private void store(int node, EncryptedChunk chunk) {
-    disks.get(node).enter(chunk.id().volume(), new VolumeEpoch(1, true));
+    disks.get(node).advanceEpoch(chunk.id().volume(), new VolumeEpoch(1, true));
     disks.get(node).append(chunk, 1);
   }
 

@@ -77,7 +77,7 @@ final class CopyHistoryTest {
   }
 
   private static List<String> lacking(CopyHistory history, Plan plan) {
-    return history.copies().filter(plan::lacks).map(CopyHistoryTest::name).toList();
+    return history.copies().filter(plan::omits).map(CopyHistoryTest::name).toList();
   }
 
   @Test

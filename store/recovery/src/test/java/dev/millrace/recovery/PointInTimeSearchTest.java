@@ -22,7 +22,7 @@ final class PointInTimeSearchTest {
   }
 
   private static long last(long wanted, long... times) {
-    return search(wanted, times).place().map(Place::index).orElse(-1L);
+    return search(wanted, times).bestPosition().map(Place::index).orElse(-1L);
   }
 
   @Test
@@ -33,7 +33,7 @@ final class PointInTimeSearchTest {
     assertThat(last(19, times)).isZero();
     assertThat(last(20, times)).isEqualTo(2);
     assertThat(last(NOW, times)).isEqualTo(3);
-    assertThat(search(20, times).disagreeing()).isZero();
+    assertThat(search(20, times).contradictingEntries()).isZero();
   }
 
   @Test
@@ -42,7 +42,7 @@ final class PointInTimeSearchTest {
     assertThat(last(20, times)).isEqualTo(1);
     assertThat(last(30, times)).isEqualTo(3);
     assertThat(last(45, times)).isEqualTo(4);
-    assertThat(search(45, times).disagreeing()).isEqualTo(1);
+    assertThat(search(45, times).contradictingEntries()).isEqualTo(1);
   }
 
   @Test
@@ -51,7 +51,7 @@ final class PointInTimeSearchTest {
     assertThat(last(99, times)).isEqualTo(-1);
     assertThat(last(150, times)).isZero();
     assertThat(last(300, times)).isEqualTo(3);
-    assertThat(search(150, times).disagreeing()).isEqualTo(1);
+    assertThat(search(150, times).contradictingEntries()).isEqualTo(1);
   }
 
   @Test
@@ -65,6 +65,6 @@ final class PointInTimeSearchTest {
   @Test
   void ofPlacesThatAreAsLikelyTheLastIsTaken() {
     assertThat(last(20, 10, 900, 15)).isEqualTo(2);
-    assertThat(search(5).place()).isEqualTo(Optional.empty());
+    assertThat(search(5).bestPosition()).isEqualTo(Optional.empty());
   }
 }

@@ -62,7 +62,7 @@ public final class DiskLosses implements LostChunks {
       ChunkSet chunks = ChunkSet.of(lines.mapToLong(line -> Long.parseUnsignedLong(line, 16)));
       chunks.locals().forEach(local -> disks.markDamaged(new ChunkId(volume.value(), local)));
       if (Files.exists(moreFile(volume))) {
-        disks.markUnnotedDamage(volume);
+        disks.markUnrecordedDamage(volume);
       }
       saved.put(volume, chunks);
     } catch (IOException | UncheckedIOException | NumberFormatException e) {
@@ -83,14 +83,14 @@ public final class DiskLosses implements LostChunks {
     for (VolumeUsage usage : disks.volumes()) {
       VolumeId volume = usage.id();
       try {
-        boolean listIncomplete = disks.hasUnnotedDamage(volume);
+        boolean listIncomplete = disks.hasUnrecordedDamage(volume);
         if (listIncomplete && !Files.exists(moreFile(volume))) {
           Files.createDirectories(folder);
           Files.createFile(moreFile(volume));
         }
         boolean hadDamage = hasSavedDamage(volume);
         if (usage.damagedChunks() > 0) {
-          write(volume, disks.damaged(volume));
+          write(volume, disks.damagedChunks(volume));
         } else if (saved.remove(volume) != null) {
           Files.deleteIfExists(file(volume));
         }
@@ -132,7 +132,7 @@ public final class DiskLosses implements LostChunks {
   }
 
   @Override
-  public Set<ChunkId> among(List<Extent> chunks) {
+  public Set<ChunkId> lostAmong(List<Extent> chunks) {
     return chunks.stream()
         .map(Extent::chunk)
         .filter(chunk -> !disks.isIntact(chunk))

@@ -67,7 +67,8 @@ public final class StorageBackgroundTasks implements Registration {
             Maintenance.startCompaction(disks, duties),
             duties.startEach(Duty.SCRUB, scrubber::rounds),
             duties.start(
-                Duty.SUSPECT_VOLUMES, () -> scrubber.scrubSuspectVolumes(disks.takeSuspect())));
+                Duty.SUSPECT_VOLUMES,
+                () -> scrubber.scrubSuspectVolumes(disks.takeVolumesWithNewDamage())));
   }
 
   /// Fetches a good copy on a virtual thread, because only there does an interrupt abort a call to

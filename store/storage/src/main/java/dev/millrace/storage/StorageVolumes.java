@@ -67,7 +67,7 @@ public final class StorageVolumes implements VolumeService {
   private final NodeId node;
   private final Disks store;
   private final StorageNodes others;
-  private final Predicate<VolumeId> overdue;
+  private final Predicate<VolumeId> isScrubOverdue;
   private final Semaphore pullBytes = new Semaphore(MAX_PULL_BYTES, true);
   private final Semaphore listedChunks = new Semaphore(MAX_LISTED_CHUNKS);
 
@@ -77,13 +77,13 @@ public final class StorageVolumes implements VolumeService {
 
   /// @param store the node's disks, which the caller must close
   /// @param others the nodes from which chunks are pulled
-  /// @param overdue tells whether a volume's scrub is overdue
+  /// @param isScrubOverdue tells whether a volume's scrub is overdue
   public StorageVolumes(
-      NodeId node, Disks store, StorageNodes others, Predicate<VolumeId> overdue) {
+      NodeId node, Disks store, StorageNodes others, Predicate<VolumeId> isScrubOverdue) {
     this.node = node;
     this.store = store;
     this.others = others;
-    this.overdue = overdue;
+    this.isScrubOverdue = isScrubOverdue;
   }
 
   @Override
@@ -118,9 +118,13 @@ public final class StorageVolumes implements VolumeService {
               volume.chunks(),
               volume.liveBytes(),
               volume.damagedChunks(),
-              ChunkSet.of(store.damaged(volume.id()).locals().limit(Inventory.NAMED_DAMAGES)),
+              ChunkSet.of(
+                  store
+                      .damagedChunks(volume.id())
+                      .locals()
+                      .limit(Inventory.MAX_LISTED_DAMAGED_CHUNKS)),
               volume.writable(),
-              overdue.test(volume.id())));
+              isScrubOverdue.test(volume.id())));
     }
     return new Inventory(revision.get(), disks(), volumes, store.volumeHeapPercent());
   }
@@ -140,17 +144,17 @@ public final class StorageVolumes implements VolumeService {
 
   @Override
   public void open(VolumeId volume, long epoch) {
-    DiskThreads.run(() -> store.enter(volume, new VolumeEpoch(epoch, true)));
+    DiskThreads.run(() -> store.advanceEpoch(volume, new VolumeEpoch(epoch, true)));
   }
 
   @Override
   public void seal(VolumeId volume, long epoch) {
-    DiskThreads.run(() -> store.enter(volume, new VolumeEpoch(epoch, false)));
+    DiskThreads.run(() -> store.advanceEpoch(volume, new VolumeEpoch(epoch, false)));
   }
 
   @Override
   public ChunkSet pull(VolumeId volume, long epoch, ChunkSet chunks, NodeId from) {
-    ChunkService own = DiskThreads.wrap(new StorageNode(node, store));
+    ChunkService localChunks = DiskThreads.wrap(new StorageNode(node, store));
     ChunkService source = others.chunks(from);
     Set<ChunkId> missing = ConcurrentHashMap.newKeySet();
     Set<ChunkId> copied = ConcurrentHashMap.newKeySet();
@@ -162,7 +166,7 @@ public final class StorageVolumes implements VolumeService {
         chunks.minus(ChunkSet.of(copied)).ids(volume),
         CONCURRENT_CHUNKS,
         id -> {
-          if (!read(own, id, epoch, _ -> {})
+          if (!read(localChunks, id, epoch, _ -> {})
               && !read(
                   source, id, epoch, copy -> DiskThreads.run(() -> store.restore(copy, epoch)))) {
             missing.add(id);
@@ -197,13 +201,13 @@ public final class StorageVolumes implements VolumeService {
 
   @Override
   public ChunkSet rebuild(VolumeId volume, long epoch, ChunkSet chunks, List<VolumePart> sources) {
-    ChunkService own = DiskThreads.wrap(new StorageNode(node, store));
+    ChunkService localChunks = DiskThreads.wrap(new StorageNode(node, store));
     Set<ChunkId> missing = ConcurrentHashMap.newKeySet();
     forEach(
         chunks.ids(volume),
         CONCURRENT_CHUNKS,
         id -> {
-          if (!read(own, id, epoch, _ -> {}) && !rebuild(id, epoch, sources)) {
+          if (!read(localChunks, id, epoch, _ -> {}) && !rebuild(id, epoch, sources)) {
             missing.add(id);
           }
         });
@@ -278,9 +282,9 @@ public final class StorageVolumes implements VolumeService {
     listedChunks.acquireUninterruptibly(chunks);
     try {
       ChunkSet listed =
-          ChunkSet.listed(after -> store.chunks(volume, after.orElse(null), Limits.PAGE_ENTRIES))
-              .minus(store.damaged(volume));
-      return store.hasUnnotedDamage(volume)
+          ChunkSet.fromPages(after -> store.chunks(volume, after.orElse(null), Limits.PAGE_ENTRIES))
+              .minus(store.damagedChunks(volume));
+      return store.hasUnrecordedDamage(volume)
           ? ChunkSet.of(
               listed.locals().filter(local -> store.isIntact(new ChunkId(volume.value(), local))))
           : listed;

@@ -75,7 +75,7 @@ public final class VolumeMerge {
     // Pull every chunk, because an index doesn't reveal damage. The pull verifies the target's own
     // copy first, and skips the chunk if that is intact.
     ChunkSet chunks =
-        ChunkSet.listed(after -> from.chunks(volume, after.orElse(null), Limits.PAGE_ENTRIES));
+        ChunkSet.fromPages(after -> from.chunks(volume, after.orElse(null), Limits.PAGE_ENTRIES));
     long unreadable = 0;
     target.open(volume, epoch.number());
     try {
@@ -83,7 +83,7 @@ public final class VolumeMerge {
         unreadable += target.pull(volume, epoch.number(), part, node).size();
       }
     } finally {
-      to.enter(volume, epoch);
+      to.advanceEpoch(volume, epoch);
     }
     if (unreadable > 0) {
       throw new MillraceException(

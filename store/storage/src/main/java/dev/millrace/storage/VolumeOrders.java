@@ -81,11 +81,14 @@ final class VolumeOrders implements Registration {
                         () -> rebuild(volumes, it.selection(), it.sources()))),
             respond(
                 VolumeCalls.CENSUS,
-                asked ->
+                request ->
                     withDiskPermit(
-                            asked.volume(), () -> volumes.census(asked.volume(), ChunkSet.EMPTY))
+                            request.volume(),
+                            () -> volumes.census(request.volume(), ChunkSet.EMPTY))
                         .differenceFrom(
-                            asked.hashes(), asked.firstBucket(), VolumeCalls.CENSUS_PAGE_CHUNKS)));
+                            request.hashes(),
+                            request.firstBucket(),
+                            VolumeCalls.CENSUS_PAGE_CHUNKS)));
   }
 
   private static ChunkSelection pull(VolumeService volumes, ChunkSelection order, NodeId source) {
@@ -125,12 +128,12 @@ final class VolumeOrders implements Registration {
   }
 
   private <A> A withDiskPermit(VolumeId volume, Supplier<A> work) {
-    Optional<Semaphore> own =
+    Optional<Semaphore> diskPermits =
         disks
             .diskOf(volume)
             .map(disk ->
                 permitsByDisk.computeIfAbsent(disk, _ -> new Semaphore(MAX_ORDERS_PER_DISK)));
-    return own.isPresent() ? withPermit(own.get(), work) : work.get();
+    return diskPermits.isPresent() ? withPermit(diskPermits.get(), work) : work.get();
   }
 
   private <A> A withPermit(Semaphore free, Supplier<A> work) {
@@ -149,12 +152,12 @@ final class VolumeOrders implements Registration {
   }
 
   private void checkFencingToken(FencingToken fencingToken) {
-    FencingToken known = DiskThreads.call(() -> recordFencingToken(fencingToken));
-    if (fencingToken.isOlderThan(known)) {
+    FencingToken newestToken = DiskThreads.call(() -> recordFencingToken(fencingToken));
+    if (fencingToken.isOlderThan(newestToken)) {
       throw new MillraceException(
           ErrorCode.NOT_LEADER,
           "order of %s: node %s obeys %s: leave it to the new leader"
-              .formatted(fencingToken, view.self().brief(), known));
+              .formatted(fencingToken, view.self().brief(), newestToken));
     }
   }
 

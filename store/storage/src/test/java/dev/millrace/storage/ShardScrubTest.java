@@ -52,7 +52,7 @@ final class ShardScrubTest {
   @Test
   void theScrubFindsDamagedParityAndDecodesItAgain(@TempDir Path folder) throws IOException {
     List<EncryptedChunk> shards =
-        StripeCoder.cut(SampleChunks.of(new ChunkId(7, 1), 400_000), POLICY);
+        StripeCoder.split(SampleChunks.of(new ChunkId(7, 1), 400_000), POLICY);
     for (int node = 1; node <= 2; node++) {
       others.node(node).open(shards.get(node - 1).id().volume(), 1);
       others.node(node).put(SampleChunks.context(1), shards.get(node - 1));
@@ -65,7 +65,7 @@ final class ShardScrubTest {
             List.of(
                 DiskStore.openOrCreate(
                     folder.resolve("disk"), SELF, StoreOptions.defaults(), ids, clock)))) {
-      disks.enter(parity.id().volume(), new VolumeEpoch(1, true));
+      disks.advanceEpoch(parity.id().volume(), new VolumeEpoch(1, true));
       disks.append(parity, 1);
       try (Stream<Path> files = Files.walk(folder);
           FileChannel segment =

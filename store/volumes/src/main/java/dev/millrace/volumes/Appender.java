@@ -24,7 +24,7 @@ final class Appender {
   }
 
   /// A chunk that has been written to a segment, but is not in the index yet.
-  private record PendingChunk(long local, Segment segment, Location at) {}
+  private record PendingChunk(long localId, Segment segment, Location location) {}
 
   /// Writes the chunks in order, and syncs them together. If a chunk fails, the chunks before it
   /// are still stored.
@@ -58,7 +58,7 @@ final class Appender {
     volume.lock.lock();
     try {
       Location stored = volume.index.get(localId);
-      while (volume.index.isExpected(localId)) {
+      while (volume.index.isAppendPending(localId)) {
         if (!written.isEmpty()) {
           return false;
         }
@@ -77,8 +77,8 @@ final class Appender {
     }
     boolean done = false;
     try {
-      Location at = volume.writeChunk(reservation, chunk, reservation.sequence());
-      done = written.add(new PendingChunk(localId, reservation.segment(), at));
+      Location location = volume.writeChunk(reservation, chunk, reservation.sequence());
+      done = written.add(new PendingChunk(localId, reservation.segment(), location));
     } finally {
       if (!done) {
         noLongerPending(localId, reservation.segment(), layout);
@@ -91,10 +91,11 @@ final class Appender {
   private void syncAndPublish(List<PendingChunk> written) {
     try {
       written.stream().map(PendingChunk::segment).distinct().forEach(volume::commit);
-      written.forEach(one -> publish(one.local(), one.at()));
+      written.forEach(one -> publish(one.localId(), one.location()));
       volume.context.totals().appends.add(written.size());
     } finally {
-      written.forEach(one -> noLongerPending(one.local(), one.segment(), one.at().layout()));
+      written.forEach(
+          one -> noLongerPending(one.localId(), one.segment(), one.location().layout()));
       written.clear();
     }
   }
@@ -117,7 +118,7 @@ final class Appender {
     boolean reserved = false;
     try {
       Reservation reservation = volume.reserve(layout.extentBytes(), layout.alignmentBytes());
-      volume.index.expect(localId);
+      volume.index.beginPendingAppend(localId);
       reservation.segment().unpublishedChunks++;
       reserved = true;
       return reservation;
@@ -128,10 +129,10 @@ final class Appender {
     }
   }
 
-  private void publish(long localId, Location at) {
+  private void publish(long localId, Location location) {
     volume.lock.lock();
     try {
-      volume.index.set(localId, null, at);
+      volume.index.set(localId, null, location);
     } finally {
       volume.lock.unlock();
     }
@@ -141,7 +142,7 @@ final class Appender {
     volume.context.space().release(layout.extentBytes());
     volume.lock.lock();
     try {
-      volume.index.noLongerExpected(localId);
+      volume.index.endPendingAppend(localId);
       segment.unpublishedChunks--;
       volume.appendFinished.signalAll();
     } finally {

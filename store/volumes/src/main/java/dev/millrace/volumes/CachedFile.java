@@ -17,7 +17,7 @@ final class CachedFile implements SegmentFile {
   private final String suffix;
   private volatile boolean closed;
 
-  /// The hash of the segment's inode ([DiskIo#key]) when it was first opened, used to detect a
+  /// The hash of the segment's inode ([DiskIo#inodeKey]) when it was first opened, used to detect a
   /// replaced file. Index runs detect this with a nonce in their pages instead.
   private volatile int inodeKey = DiskIo.NO_FILE;
 
@@ -48,7 +48,7 @@ final class CachedFile implements SegmentFile {
     if (inodeKey != DiskIo.NO_FILE) {
       checkNotReplaced();
     } else if (suffix.equals(Segment.SUFFIX)) {
-      inodeKey = volume.context.io().key(path());
+      inodeKey = volume.context.io().inodeKey(path());
     }
     return volume.context.io().open(path());
   }
@@ -64,7 +64,7 @@ final class CachedFile implements SegmentFile {
       return true;
     }
     CheckedDisk io = volume.context.io();
-    int found = io.key(path());
+    int found = io.inodeKey(path());
     if (io.isAbsent() || (found != inodeKey && found != DiskIo.NO_FILE && !closed)) {
       throw io.markAbsent(path());
     }
@@ -76,7 +76,7 @@ final class CachedFile implements SegmentFile {
   /// durable.
   private void requireInPlace() throws IOException {
     if (!isInPlace()) {
-      volume.context.io().check(volume.folder);
+      volume.context.io().checkNotReplaced(volume.folder);
       throw new IOException("the file was deleted or moved while it was open");
     }
   }
@@ -112,7 +112,7 @@ final class CachedFile implements SegmentFile {
     run(handle -> {
       requireInPlace();
       handle.file.write(source, position);
-      files().wrote(handle);
+      files().recordWrite(handle);
       return true;
     });
   }
@@ -124,7 +124,7 @@ final class CachedFile implements SegmentFile {
     try {
       return run(handle -> handle.file.read(target, position));
     } catch (CheckedDisk.AbsentException e) {
-      throw new MillraceException(ErrorCode.UNAVAILABLE, IoFailure.text(e), e);
+      throw new MillraceException(ErrorCode.UNAVAILABLE, IoFailure.reason(e), e);
     } catch (IOException e) {
       if (IoFailure.of(e) == IoFailure.NO_HANDLE) {
         throw IoFailure.explain("open", path(), e);
@@ -153,7 +153,7 @@ final class CachedFile implements SegmentFile {
       try {
         handle.file.sync();
       } finally {
-        files().synced(handle, writes);
+        files().recordSync(handle, writes);
       }
       return true;
     });

@@ -91,7 +91,7 @@ final class ChannelFile implements SegmentFile {
     writeLock.lock();
     try {
       int start = source.position();
-      direct.writeFrontOf(source, position);
+      direct.writeLeadingPages(source, position);
       int left = source.position();
       writeAll(source, left, position + left - start);
     } catch (IOException e) {

@@ -43,7 +43,7 @@ final class CheckedDisk implements DiskIo {
   CheckedDisk(DiskIo disk, Path root) throws IOException {
     this.disk = disk;
     this.root = root;
-    this.lockKey = disk.key(root.resolve(LOCK_FILE));
+    this.lockKey = disk.inodeKey(root.resolve(LOCK_FILE));
   }
 
   /// Whether an earlier check has found the disk absent. Does not block.
@@ -61,17 +61,17 @@ final class CheckedDisk implements DiskIo {
   }
 
   /// Fails if the disk is absent or the folder has been replaced. A missing folder is not an error.
-  void check(Path folder) throws IOException {
+  void checkNotReplaced(Path folder) throws IOException {
     Path lock = root.resolve(LOCK_FILE);
-    if (isAbsent() || disk.key(lock) != lockKey) {
+    if (isAbsent() || disk.inodeKey(lock) != lockKey) {
       throw markAbsent(lock);
     }
     try {
       folders.compute(
           folder,
-          (_, known) -> {
+          (_, recordedKey) -> {
             int key = uncheckedKey(folder);
-            if (known != null && key != NO_FILE && key != known) {
+            if (recordedKey != null && key != NO_FILE && key != recordedKey) {
               throw new UncheckedIOException(markAbsent(folder));
             }
             return key;
@@ -83,7 +83,7 @@ final class CheckedDisk implements DiskIo {
 
   private int uncheckedKey(Path folder) {
     try {
-      return disk.key(folder);
+      return disk.inodeKey(folder);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -91,12 +91,12 @@ final class CheckedDisk implements DiskIo {
 
   private void checkParent(Path file) throws IOException {
     Path parent = file.getParent();
-    check(parent == null ? root : parent);
+    checkNotReplaced(parent == null ? root : parent);
   }
 
   @Override
-  public int key(Path path) throws IOException {
-    return disk.key(path);
+  public int inodeKey(Path path) throws IOException {
+    return disk.inodeKey(path);
   }
 
   @Override
@@ -106,7 +106,7 @@ final class CheckedDisk implements DiskIo {
 
   @Override
   public List<String> list(Path folder) throws IOException {
-    check(folder);
+    checkNotReplaced(folder);
     return disk.list(folder);
   }
 
@@ -115,13 +115,13 @@ final class CheckedDisk implements DiskIo {
     checkParent(folder);
     folders.remove(folder);
     disk.createFolder(folder);
-    check(folder);
+    checkNotReplaced(folder);
   }
 
   @Override
   public void syncFolder(Path folder) throws IOException {
     disk.syncFolder(folder);
-    check(folder);
+    checkNotReplaced(folder);
   }
 
   @Override

@@ -49,9 +49,9 @@ final class Checkpoint {
       var _ = volume.indexDamaged(e);
     } catch (IOException e) {
       if (IoFailure.isPermanent(e)) {
-        volume.turnReadOnly("save the index in " + volume.folder + ": " + IoFailure.text(e));
+        volume.turnReadOnly("save the index in " + volume.folder + ": " + IoFailure.reason(e));
       }
-      recordFailedSave(IoFailure.text(e));
+      recordFailedSave(IoFailure.reason(e));
     } catch (MillraceException e) {
       recordFailedSave(String.valueOf(e.getMessage()));
     } finally {
@@ -109,7 +109,7 @@ final class Checkpoint {
   private boolean markSegments() {
     volume.lock.lock();
     try {
-      return volume.segments.mark();
+      return volume.segments.appendMarks();
     } finally {
       volume.lock.unlock();
     }
@@ -160,7 +160,7 @@ final class Checkpoint {
     }
     volume.lock.lock();
     try {
-      volume.index.saved(state.view(), runs);
+      volume.index.installSavedRuns(state.view(), runs);
     } finally {
       volume.lock.unlock();
     }

@@ -38,7 +38,7 @@ public interface ChunkStore extends AutoCloseable {
   /// the volume is open for writing. An open volume then accepts only writes that carry the new
   /// number, and a closed volume accepts none. Returns once the change is durable and all
   /// previously admitted writes have finished.
-  void enter(VolumeId volume, VolumeEpoch epoch);
+  void advanceEpoch(VolumeId volume, VolumeEpoch epoch);
 
   /// Durably stores a chunk in its volume, which must be open in the given epoch. Storing the same
   /// chunk again has no effect.

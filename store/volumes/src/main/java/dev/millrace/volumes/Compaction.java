@@ -87,15 +87,15 @@ final class Compaction {
         if (mostlyGarbage
             && segment.usedBytes() >= minBytesToSeal
             && segment.extentTracker.idle()) {
-          segments.seal(segment);
+          segments.deactivate(segment);
         }
-        if (segments.isSealedAndIdle(segment) && (mostlyGarbage || segment.usedBytes() == 0)) {
+        if (segments.isInactiveAndIdle(segment) && (mostlyGarbage || segment.usedBytes() == 0)) {
           candidates.add(segment);
         }
       }
       // Compact unsettled segments first: once they are deleted, their dead records need no
       // tombstones.
-      candidates.sort(Comparator.comparing(segment -> !segment.unsettled));
+      candidates.sort(Comparator.comparing(segment -> !segment.mayHaveUntombstonedRecords));
       return candidates;
     } finally {
       volume.lock.unlock();
@@ -103,7 +103,7 @@ final class Compaction {
   }
 
   private void move(Segment source) throws IOException, DamagedRecord {
-    IndexScan.ByPlace scan = new IndexScan(volume).of(source);
+    IndexScan.ByPlace scan = new IndexScan(volume).chunksIn(source);
     for (var page = scan.next(); !page.isEmpty(); page = scan.next()) {
       for (Iterator<VolumeIndex.Entry> remainingEntries = page.iterator();
           remainingEntries.hasNext(); ) {
@@ -148,7 +148,7 @@ final class Compaction {
   private void setUnsettled(Segment segment, boolean unsettled) {
     volume.lock.lock();
     try {
-      segment.unsettled = unsettled;
+      segment.mayHaveUntombstonedRecords = unsettled;
       volume.context.unsaved().add(volume, 0);
     } finally {
       volume.lock.unlock();
@@ -164,7 +164,7 @@ final class Compaction {
       }
     }
     if (volume.writable()) {
-      volume.writeTombstonesOrStop(targets);
+      volume.writeTombstonesOrTurnReadOnly(targets);
     }
   }
 
@@ -173,7 +173,7 @@ final class Compaction {
     RecordFile records = volume.context.records();
     EncryptedChunk chunk;
     try {
-      int encryptedBytes = readWhole(source, entry, at);
+      int encryptedBytes = readAllFrames(source, entry, at);
       chunk =
           new EncryptedChunk(
               entry.id(),
@@ -183,7 +183,7 @@ final class Compaction {
               encryptedBytes);
     } catch (DamagedRecord e) {
       if (at.equals(volume.locate(entry.id()))) {
-        volume.damaged(entry.id(), source, e);
+        volume.recordDamage(entry.id(), source, e);
         throw e;
       }
       // The chunk was deleted during the read, and its blocks have already been freed.
@@ -196,7 +196,7 @@ final class Compaction {
     return new Copy(entry, reservation.segment(), copied);
   }
 
-  private int readWhole(Segment segment, VolumeIndex.Entry entry, Location at)
+  private int readAllFrames(Segment segment, VolumeIndex.Entry entry, Location at)
       throws IOException, DamagedRecord {
     if (scratch.length < at.layout().encryptedBytes()) {
       scratch = new byte[at.layout().encryptedBytes()];
@@ -213,7 +213,7 @@ final class Compaction {
     written.forEach(volume::commit);
     List<TombstoneTarget> targets = new ArrayList<>();
     for (Copy copy : batch) {
-      readWhole(copy.segment(), copy.entry(), copy.at());
+      readAllFrames(copy.segment(), copy.entry(), copy.at());
       if (volume.movePublished(copy.entry().id().local(), copy.entry().at(), copy.at())) {
         published.add(copy);
         movedChunks++;
@@ -222,17 +222,17 @@ final class Compaction {
         targets.add(TombstoneTarget.ofRecord(copy.entry().id().local(), copy.at()));
       }
     }
-    volume.writeTombstonesOrStop(targets);
+    volume.writeTombstonesOrTurnReadOnly(targets);
   }
 
   /// Copies the tombstones that are still needed from `segment` to another segment, and then
   /// unlinks it.
   private void drop(Segment segment) throws IOException {
     for (Segment other : sealUnsettled(segment)) {
-      writeTombstones(other, header -> targetOfDead(other, header));
+      writeTombstones(other, header -> tombstoneTargetIfDead(other, header));
       setUnsettled(other, false);
     }
-    writeTombstones(segment, header -> neededTarget(segment, header));
+    writeTombstones(segment, header -> tombstoneTargetIfStillNeeded(segment, header));
     // Save the index first. If it still listed chunks in the deleted segment, it would have to be
     // rebuilt after a crash.
     new Checkpoint(volume).save();
@@ -251,9 +251,9 @@ final class Compaction {
     try {
       List<Segment> unsettled = new ArrayList<>();
       for (Segment segment : volume.segments.all()) {
-        if (segment.unsettled && segment != dropped) {
-          volume.segments.seal(segment);
-          if (!volume.segments.isSealedAndIdle(segment)) {
+        if (segment.mayHaveUntombstonedRecords && segment != dropped) {
+          volume.segments.deactivate(segment);
+          if (!volume.segments.isInactiveAndIdle(segment)) {
             throw new MillraceException(
                 ErrorCode.BUSY, segment.path() + ": the segment is being written: try again");
           }
@@ -266,7 +266,7 @@ final class Compaction {
     }
   }
 
-  private @Nullable TombstoneTarget targetOfDead(Segment segment, RecordHeader header) {
+  private @Nullable TombstoneTarget tombstoneTargetIfDead(Segment segment, RecordHeader header) {
     if (!(header instanceof RecordHeader.Chunk chunk)) {
       return null;
     }
@@ -278,7 +278,8 @@ final class Compaction {
         : TombstoneTarget.ofRecord(chunk.id().local(), at);
   }
 
-  private @Nullable TombstoneTarget neededTarget(Segment segment, RecordHeader header) {
+  private @Nullable TombstoneTarget tombstoneTargetIfStillNeeded(
+      Segment segment, RecordHeader header) {
     if (!(header instanceof RecordHeader.Tombstone it) || it.targetSegment() == segment.number()) {
       return null;
     }

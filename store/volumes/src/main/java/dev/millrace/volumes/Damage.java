@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 public record Damage(@Nullable ChunkId chunk, Path file, long offset, String what) {
   /// Describes the damage for logs, and for messages between nodes.
   public String describe() {
-    return "chunk " + (chunk == null ? "unknown" : chunk) + " in " + place();
+    return "chunk " + (chunk == null ? "unknown" : chunk) + " in " + describeLocation();
   }
 
   /// Describes the damage and its location on the disk, without the chunk id.
-  public String place() {
+  public String describeLocation() {
     return file + " at offset " + offset + ": damaged " + what;
   }
 }

@@ -18,30 +18,30 @@ final class DamagedChunks {
   private final Set<Long> damagedIds = ConcurrentHashMap.newKeySet();
 
   /// The number of times that damage was found but couldn't be recorded in `damagedIds`.
-  private final AtomicLong unnoted = new AtomicLong();
+  private final AtomicLong unrecordedFindings = new AtomicLong();
 
   DamagedChunks(DiskVolume volume) {
     this.volume = volume;
   }
 
   /// Records a damaged chunk. Returns false if it was already recorded or the budget is used up.
-  boolean add(long local) {
+  boolean add(long localId) {
     boolean withinBudget = damagedIds.isEmpty() || !volume.context.budget().damagedChunks.isFull();
-    boolean added = withinBudget && damagedIds.add(local);
+    boolean added = withinBudget && damagedIds.add(localId);
     if (added) {
       count(1);
-    } else if (!damagedIds.contains(local)) {
+    } else if (!damagedIds.contains(localId)) {
       addUnrecorded(1);
     }
     return added;
   }
 
   long unrecordedFindings() {
-    return unnoted.get();
+    return unrecordedFindings.get();
   }
 
   void addUnrecorded(long findings) {
-    unnoted.addAndGet(findings);
+    unrecordedFindings.addAndGet(findings);
     volume.statsCache.changed();
   }
 
@@ -49,7 +49,7 @@ final class DamagedChunks {
   /// the leader recheck the chunks that this node holds. An unrecorded chunk may be counted more
   /// than once.
   long findings() {
-    return damagedIds.size() + unnoted.get();
+    return damagedIds.size() + unrecordedFindings.get();
   }
 
   /// Whether the volume has the chunk and it isn't known to be damaged. If the volume has
@@ -60,8 +60,8 @@ final class DamagedChunks {
         && (unrecordedFindings() == 0 || volume.reader().readsIntact(id));
   }
 
-  void remove(long local) {
-    if (damagedIds.remove(local)) {
+  void remove(long localId) {
+    if (damagedIds.remove(localId)) {
       count(-1);
     }
   }
@@ -71,7 +71,7 @@ final class DamagedChunks {
     volume.statsCache.changed();
   }
 
-  Set<Long> locals() {
+  Set<Long> localIds() {
     return Collections.unmodifiableSet(damagedIds);
   }
 

@@ -18,7 +18,7 @@ final class DamagedRecord extends Exception {
 
   /// Reports a record that couldn't be read because of an I/O error.
   DamagedRecord(IOException failure, long offset) {
-    this("read: " + IoFailure.text(failure), offset);
+    this("read: " + IoFailure.reason(failure), offset);
   }
 
   String what() {

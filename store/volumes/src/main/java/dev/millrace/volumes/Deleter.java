@@ -78,7 +78,7 @@ final class Deleter {
           "event=punch-failed file={} offset={} reason=\"{}\"",
           segment.path(),
           from,
-          IoFailure.text(e));
+          IoFailure.reason(e));
     }
   }
 }

@@ -58,7 +58,7 @@ final class DirectWrites implements AutoCloseable {
   /// Writes as many whole pages as possible from the start of `source`, and advances its position.
   /// The caller writes the remainder through the page cache. If the direct write fails, the
   /// position is unchanged, so the ordinary write covers all the data and reports any error.
-  void writeFrontOf(ByteBuffer source, long position) {
+  void writeLeadingPages(ByteBuffer source, long position) {
     boolean aligned =
         !disabled
             && source.isDirect()

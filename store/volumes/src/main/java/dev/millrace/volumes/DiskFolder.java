@@ -112,7 +112,7 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
   /// absent, and stays so until the node restarts.
   boolean isPresent() {
     try {
-      io.check(path);
+      io.checkNotReplaced(path);
       if (!io.exists(path.resolve(IDENTITY))) {
         throw io.markAbsent(path.resolve(IDENTITY));
       }
@@ -147,7 +147,7 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
     try {
       replace(io, path, FENCING_TOKEN, fencingToken.encode(cluster));
     } catch (IOException e) {
-      LOG.warn("event=mandate-not-kept path={} reason=\"{}\"", path, IoFailure.text(e));
+      LOG.warn("event=mandate-not-kept path={} reason=\"{}\"", path, IoFailure.reason(e));
     }
   }
 
@@ -166,9 +166,9 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
     if (io.exists(fresh)) {
       io.delete(fresh);
     }
-    try (SegmentFile made = io.create(fresh)) {
-      made.write(ByteBuffer.wrap(contents), 0);
-      Uninterrupted.run(made::sync);
+    try (SegmentFile file = io.create(fresh)) {
+      file.write(ByteBuffer.wrap(contents), 0);
+      Uninterrupted.run(file::sync);
     }
     io.move(fresh, folder.resolve(name));
     io.syncFolder(folder);
@@ -189,13 +189,13 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
   /// Syncs the disk's folders, in case the previous process left directory entries unsynced.
   ///
   /// @return a description of the failure, or an empty string on success
-  String syncNames() {
+  String syncFolders() {
     try {
       io.syncFolder(path);
       io.syncFolder(path.resolve(VOLUMES));
       return "";
     } catch (IOException e) {
-      return "sync " + path + ": " + IoFailure.text(e);
+      return "sync " + path + ": " + IoFailure.reason(e);
     }
   }
 

@@ -8,7 +8,7 @@ import java.util.List;
 interface DiskIo {
   String LOCK_FILE = "lock";
 
-  /// The [#key] of a path that doesn't exist.
+  /// The [#inodeKey] of a path that doesn't exist.
   int NO_FILE = 0;
 
   /// The file system's total size, and the space still available for writing.
@@ -18,7 +18,7 @@ interface DiskIo {
 
   /// Returns a hash of the device and inode numbers at a path, or [#NO_FILE]. The key changes when
   /// the file is replaced. A disk without such numbers returns the same key for all paths.
-  default int key(Path path) throws IOException {
+  default int inodeKey(Path path) throws IOException {
     return 1;
   }
 

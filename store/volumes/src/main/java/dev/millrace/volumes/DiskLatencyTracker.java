@@ -53,7 +53,7 @@ final class DiskLatencyTracker {
   }
 
   /// Returns how long the oldest unfinished operation has been running.
-  Duration oldest() {
+  Duration oldestRunningAge() {
     return Duration.ofNanos(
         running.stream().mapToLong(one -> clock.nanoTime() - one.startNanos).max().orElse(0));
   }
@@ -64,14 +64,15 @@ final class DiskLatencyTracker {
 
   /// Whether an operation in progress has been running for longer than `SLOW_THRESHOLD`.
   boolean isHung() {
-    return isSlow(oldest());
+    return isSlow(oldestRunningAge());
   }
 
-  /// Returns the disk's current latency: the longer of [#oldest] and the duration of the last
-  /// operation, if it finished recently.
+  /// Returns the disk's current latency: the longer of [#oldestRunningAge] and the duration of the
+  /// last operation, if it finished recently.
   Duration delay() {
-    Finished known = last;
-    boolean recent = clock.nanoTime() - known.endNanos() < RECENT.toNanos();
-    return Duration.ofNanos(Math.max(oldest().toNanos(), recent ? known.durationNanos() : 0));
+    Finished lastFinished = last;
+    boolean recent = clock.nanoTime() - lastFinished.endNanos() < RECENT.toNanos();
+    return Duration.ofNanos(
+        Math.max(oldestRunningAge().toNanos(), recent ? lastFinished.durationNanos() : 0));
   }
 }

@@ -162,16 +162,16 @@ public final class DiskStore implements ChunkStore {
   /// @return the newer of `offered` and the token that the disk already had
   /// @throws MillraceException ACCESS_DENIED if the disk belongs to another cluster
   public synchronized FencingToken recordFencingToken(ClusterId cluster, FencingToken offered) {
-    FencingToken known =
+    FencingToken newest =
         fencingToken != null ? fencingToken : folder.fencingToken(cluster).orElse(null);
-    if (known == null || known.isOlderThan(offered)) {
+    if (newest == null || newest.isOlderThan(offered)) {
       if (!writes.isHung()) {
         folder.storeFencingToken(cluster, offered);
       }
-      known = offered;
+      newest = offered;
     }
-    fencingToken = known;
-    return known;
+    fencingToken = newest;
+    return newest;
   }
 
   /// Checks that the disk's folder is still the one that was opened. If not, the disk is marked as
@@ -189,11 +189,11 @@ public final class DiskStore implements ChunkStore {
     return volumes.forgetVanished(id);
   }
 
-  ChunkSet damaged(VolumeId id) {
+  ChunkSet damagedChunks(VolumeId id) {
     DiskVolume volume = volumes.get(id);
     return volume == null
         ? ChunkSet.EMPTY
-        : ChunkSet.of(volume.damaged.locals().stream().mapToLong(Long::longValue));
+        : ChunkSet.of(volume.damaged.localIds().stream().mapToLong(Long::longValue));
   }
 
   void markDamaged(ChunkId id) {
@@ -237,12 +237,12 @@ public final class DiskStore implements ChunkStore {
   }
 
   @Override
-  public void enter(VolumeId id, VolumeEpoch epoch) {
+  public void advanceEpoch(VolumeId id, VolumeEpoch epoch) {
     volumes.checkOpen();
     if (!holds(id)) {
       writes.run(() -> volumes.create(id));
     }
-    write(id, volume -> volume.admission().enter(epoch));
+    write(id, volume -> volume.admission().advanceEpoch(epoch));
   }
 
   @Override
@@ -307,7 +307,7 @@ public final class DiskStore implements ChunkStore {
   ///
   /// @return false if the volume isn't empty
   boolean abandon(VolumeId id) {
-    return volumes.abandon(id);
+    return volumes.forgetIfEmpty(id);
   }
 
   @Override
@@ -384,7 +384,7 @@ public final class DiskStore implements ChunkStore {
 
   private static @Nullable VolumeId volumeAfter(List<DiskStore> disks, @Nullable VolumeId id) {
     return disks.stream()
-        .flatMap(disk -> disk.volumes.after(id).stream())
+        .flatMap(disk -> disk.volumes.nextVolumeId(id).stream())
         .min(Comparator.naturalOrder())
         .orElse(null);
   }
@@ -467,7 +467,7 @@ public final class DiskStore implements ChunkStore {
       syncs.shutdown();
       folderLock.close();
     } catch (IOException e) {
-      LOG.info("event=unlock-failed path={} reason=\"{}\"", folder.path(), IoFailure.text(e));
+      LOG.info("event=unlock-failed path={} reason=\"{}\"", folder.path(), IoFailure.reason(e));
     } catch (RuntimeException e) {
       throw e;
     } catch (Exception e) {

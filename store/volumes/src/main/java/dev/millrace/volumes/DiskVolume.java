@@ -138,8 +138,8 @@ final class DiskVolume {
 
   /// Waits until no append is pending.
   @GuardedBy("lock")
-  void awaitArrivals() {
-    while (index.expectsAny()) {
+  void awaitPendingAppends() {
+    while (index.hasPendingAppends()) {
       appendFinished.awaitUninterruptibly();
     }
   }
@@ -176,10 +176,10 @@ final class DiskVolume {
     commit(reservation.segment());
     if (movePublished(local, old, at)) {
       damaged.remove(local);
-      writeTombstonesOrStop(List.of(TombstoneTarget.ofRecord(local, old)));
+      writeTombstonesOrTurnReadOnly(List.of(TombstoneTarget.ofRecord(local, old)));
       return true;
     }
-    writeTombstonesOrStop(List.of(TombstoneTarget.ofRecord(local, at)));
+    writeTombstonesOrTurnReadOnly(List.of(TombstoneTarget.ofRecord(local, at)));
     return false;
   }
 
@@ -245,7 +245,7 @@ final class DiskVolume {
     } catch (IOException e) {
       mayHaveWritten = IoFailure.of(e) != IoFailure.NO_HANDLE;
       if (IoFailure.isPermanent(e)) {
-        turnReadOnly("write to " + segment.path() + ": " + IoFailure.text(e));
+        turnReadOnly("write to " + segment.path() + ": " + IoFailure.reason(e));
       }
       throw IoFailure.explain("append to", segment.path(), e);
     } finally {
@@ -260,8 +260,8 @@ final class DiskVolume {
   private void written(Reservation reservation, IndexManifest.LastRecord record) {
     lock.lock();
     try {
-      segments.wrote(record);
-      reservation.segment().extentTracker.written(reservation.extent());
+      segments.recordWritten(record);
+      reservation.segment().extentTracker.markWritten(reservation.extent());
     } finally {
       lock.unlock();
     }
@@ -290,7 +290,7 @@ final class DiskVolume {
       }
       written(reservation, IndexManifest.LastRecord.NONE);
     } catch (IOException e) {
-      turnReadOnly("clear " + segment.path() + " at " + extent.offset + ": " + IoFailure.text(e));
+      turnReadOnly("clear " + segment.path() + " at " + extent.offset + ": " + IoFailure.reason(e));
     }
   }
 
@@ -299,11 +299,11 @@ final class DiskVolume {
     try {
       segment.commit();
     } catch (IOException e) {
-      turnReadOnly("fdatasync of " + segment.path() + ": " + IoFailure.text(e));
+      turnReadOnly("fdatasync of " + segment.path() + ": " + IoFailure.reason(e));
       throw new MillraceException(
           ErrorCode.IO_ERROR,
           "sync %s: %s: nothing unfinished was kept and the volume is read-only from now on; check the disk (dmesg, smartctl)"
-              .formatted(segment.path(), IoFailure.text(e)),
+              .formatted(segment.path(), IoFailure.reason(e)),
           e);
     }
   }
@@ -367,7 +367,7 @@ final class DiskVolume {
 
   /// Writes tombstones that rule 2 of the class comment requires. If that fails, the volume becomes
   /// read-only, because nothing more may be written until reopening has restored the rule.
-  void writeTombstonesOrStop(List<TombstoneTarget> targets) {
+  void writeTombstonesOrTurnReadOnly(List<TombstoneTarget> targets) {
     try {
       writeTombstones(targets);
     } catch (MillraceException e) {
@@ -379,7 +379,7 @@ final class DiskVolume {
   // --- looking up
 
   /// Records and logs that a chunk is damaged.
-  Damage damaged(ChunkId chunk, Segment segment, DamagedRecord e) {
+  Damage recordDamage(ChunkId chunk, Segment segment, DamagedRecord e) {
     Damage damage = new Damage(chunk, segment.path(), e.offset(), e.what());
     if (damaged.add(chunk.local())) {
       LOG.error(
@@ -464,7 +464,7 @@ final class DiskVolume {
   ///
   /// @return an IO_ERROR exception for the caller to throw
   MillraceException indexDamaged(IOException e) {
-    String what = IoFailure.text(e);
+    String what = IoFailure.reason(e);
     if (indexDamage == null) {
       indexDamage = what;
       LOG.warn("event=index-damaged folder={} what=\"{}\"", folder, what);
@@ -492,8 +492,8 @@ final class DiskVolume {
 
   /// Copies the known damage and the read-only state from the instance that was open before the
   /// index was rebuilt.
-  void inherit(DiskVolume old) {
-    for (long local : old.damaged.locals()) {
+  void inheritStateFrom(DiskVolume old) {
+    for (long local : old.damaged.localIds()) {
       if (contains(new ChunkId(id.value(), local))) {
         damaged.add(local);
       }
@@ -554,7 +554,7 @@ final class DiskVolume {
     lock.lock();
     try {
       if (opened && !closed && readOnlyReason == null && needsRebuild()) {
-        segments.mark(); // so the rebuild doesn't mistake damage for a torn write
+        segments.appendMarks(); // so the rebuild doesn't mistake damage for a torn write
       }
       closeFiles();
     } finally {

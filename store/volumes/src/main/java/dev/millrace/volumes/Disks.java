@@ -41,7 +41,7 @@ public final class Disks implements ChunkStore {
   /// The volumes that are being created, each with a future that completes when the attempt ends.
   private final Map<VolumeId, CompletableFuture<Boolean>> placing = new ConcurrentHashMap<>();
 
-  private final Set<VolumeId> suspect = ConcurrentHashMap.newKeySet();
+  private final Set<VolumeId> volumesWithNewDamage = ConcurrentHashMap.newKeySet();
   private final Set<Path> absent = new ConcurrentSkipListSet<>();
 
   /// Takes ownership of the disks in `first`, in order. Closing this object closes them.
@@ -132,13 +132,14 @@ public final class Disks implements ChunkStore {
   ///
   /// @throws MillraceException UNAVAILABLE if the disk's writes (or reads, if `write` is false) are
   ///   hung
-  public Optional<DiskId> diskFor(VolumeId volume, boolean write) {
+  public Optional<DiskId> requireResponsiveDisk(VolumeId volume, boolean write) {
     DiskStore disk = diskHolding(volume);
     if (disk != null && (write ? disk.writes : disk.reads).isHung()) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
           "disk %s: a call has waited for it for %s s: check the disk"
-              .formatted(disk.path(), (write ? disk.writes : disk.reads).oldest().toSeconds()));
+              .formatted(
+                  disk.path(), (write ? disk.writes : disk.reads).oldestRunningAge().toSeconds()));
     }
     return diskOf(volume);
   }
@@ -153,20 +154,20 @@ public final class Disks implements ChunkStore {
   }
 
   @Override
-  public void enter(VolumeId volume, VolumeEpoch epoch) {
+  public void advanceEpoch(VolumeId volume, VolumeEpoch epoch) {
     DiskStore disk = diskHolding(volume);
     if (disk == null) {
       createOnce(volume, epoch);
     } else {
-      disk.enter(volume, epoch);
+      disk.advanceEpoch(volume, epoch);
     }
   }
 
   /// Creates a volume, unless a concurrent call has already done so. No lock is held while waiting
   /// for a disk, so volumes can still be created on the other disks.
   private void createOnce(VolumeId volume, VolumeEpoch epoch) {
-    CompletableFuture<Boolean> own = new CompletableFuture<>();
-    for (var other = claim(volume, own); other != null; other = claim(volume, own)) {
+    CompletableFuture<Boolean> attempt = new CompletableFuture<>();
+    for (var other = claim(volume, attempt); other != null; other = claim(volume, attempt)) {
       if (!other
           .copy()
           .completeOnTimeout(false, DiskLatencyTracker.SLOW_THRESHOLD.toSeconds(), TimeUnit.SECONDS)
@@ -181,11 +182,11 @@ public final class Disks implements ChunkStore {
       if (existing == null) {
         create(volume, epoch);
       } else {
-        existing.enter(volume, epoch);
+        existing.advanceEpoch(volume, epoch);
       }
     } finally {
       placing.remove(volume);
-      own.complete(true);
+      attempt.complete(true);
     }
   }
 
@@ -209,7 +210,7 @@ public final class Disks implements ChunkStore {
             ErrorCode.READ_ONLY, "disks: none is writable: check the disks, or add one");
     for (DiskStore best = bestDisk(failed); best != null; best = bestDisk(failed)) {
       try {
-        best.enter(volume, epoch);
+        best.advanceEpoch(volume, epoch);
         return;
       } catch (MillraceException e) {
         if (!best.abandon(volume)) {
@@ -238,7 +239,9 @@ public final class Disks implements ChunkStore {
       write.accept(disk);
     } catch (MillraceException e) {
       DiskStore alternative = bestDisk(List.of(disk));
-      if (e.code() == ErrorCode.DISK_FULL && alternative != null && spare(alternative.info()) > 0) {
+      if (e.code() == ErrorCode.DISK_FULL
+          && alternative != null
+          && bytesAboveHeadroom(alternative.info()) > 0) {
         throw new MillraceException(
             ErrorCode.VOLUME_FULL,
             "volume %s: its disk %s is full, %s is not: take another volume"
@@ -275,9 +278,9 @@ public final class Disks implements ChunkStore {
   }
 
   /// The chunks of a volume that a read or a scrub has found damaged.
-  public ChunkSet damaged(VolumeId volume) {
+  public ChunkSet damagedChunks(VolumeId volume) {
     DiskStore disk = diskHolding(volume);
-    return disk == null ? ChunkSet.EMPTY : disk.damaged(volume);
+    return disk == null ? ChunkSet.EMPTY : disk.damagedChunks(volume);
   }
 
   /// Marks a chunk as damaged because a previous process found it to be. Successfully reading the
@@ -289,16 +292,16 @@ public final class Disks implements ChunkStore {
     }
   }
 
-  /// Whether a volume has damaged chunks that [#damaged] doesn't list, because the node's memory
-  /// budget for tracking them is used up.
-  public boolean hasUnnotedDamage(VolumeId volume) {
+  /// Whether a volume has damaged chunks that [#damagedChunks] doesn't list, because the node's
+  /// memory budget for tracking them is used up.
+  public boolean hasUnrecordedDamage(VolumeId volume) {
     DiskStore disk = diskHolding(volume);
     return disk != null && disk.hasUnrecordedDamage(volume);
   }
 
-  /// Restores the [#hasUnnotedDamage] state that a previous process recorded. A scrub of the volume
-  /// clears it.
-  public void markUnnotedDamage(VolumeId volume) {
+  /// Restores the [#hasUnrecordedDamage] state that a previous process recorded. A scrub of the
+  /// volume clears it.
+  public void markUnrecordedDamage(VolumeId volume) {
     disks.forEach(disk -> disk.markUnrecordedDamage(volume));
   }
 
@@ -308,7 +311,7 @@ public final class Disks implements ChunkStore {
     return disks.stream().mapToInt(DiskStore::volumeHeapPercent).max().orElse(0);
   }
 
-  /// Whether this node has the chunk and it isn't known to be damaged. If [#hasUnnotedDamage] is
+  /// Whether this node has the chunk and it isn't known to be damaged. If [#hasUnrecordedDamage] is
   /// true for its volume, the chunk is read to find out.
   public boolean isIntact(ChunkId id) {
     DiskStore disk = diskHolding(id.volume());
@@ -338,10 +341,10 @@ public final class Disks implements ChunkStore {
   /// Returns how many more full volumes would fit on the disk. Ties go to the disk with fewer
   /// volumes, because recently created volumes haven't used their space yet.
   private static long volumesThatFit(DiskStore disk) {
-    return Math.floorDiv(spare(disk.info()), disk.volumeBytes());
+    return Math.floorDiv(bytesAboveHeadroom(disk.info()), disk.volumeBytes());
   }
 
-  private static long spare(DiskInfo disk) {
+  private static long bytesAboveHeadroom(DiskInfo disk) {
     return disk.freeBytes() - disk.headRoomBytes();
   }
 
@@ -361,15 +364,15 @@ public final class Disks implements ChunkStore {
       return find(id).read(id, firstFrame, frameCount, target);
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.CORRUPT_DATA) {
-        suspect.add(id.volume());
+        volumesWithNewDamage.add(id.volume());
       }
       throw e;
     }
   }
 
   /// Returns the volumes in which reads have found damage since the previous call.
-  public List<VolumeId> takeSuspect() {
-    return List.copyOf(suspect).stream().filter(suspect::remove).toList();
+  public List<VolumeId> takeVolumesWithNewDamage() {
+    return List.copyOf(volumesWithNewDamage).stream().filter(volumesWithNewDamage::remove).toList();
   }
 
   @Override

@@ -82,7 +82,7 @@ final class ExtentTracker {
   }
 
   /// Records that the extent has been written or zeroed.
-  void written(Extent extent) {
+  void markWritten(Extent extent) {
     Check.that(!extent.written, "extent at %d written twice", extent.offset);
     extent.written = true;
     while (inFlight != null && inFlight.getFirst().written) {
@@ -94,7 +94,7 @@ final class ExtentTracker {
   /// Cancels a reservation if it is the most recent one.
   ///
   /// @return whether it was cancelled. If not, the caller must zero the extent and then call
-  ///   [#written]
+  ///   [#markWritten]
   boolean retract(Extent extent) {
     if (inFlight == null || inFlight.peekLast() != extent) {
       return false;
@@ -111,7 +111,7 @@ final class ExtentTracker {
   }
 
   /// Records a successful sync that started when [#writtenThrough] was `through`.
-  void durable(long through) {
+  void markDurable(long through) {
     durableThrough = Math.max(durableThrough, through);
   }
 }

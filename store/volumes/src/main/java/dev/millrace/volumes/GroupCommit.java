@@ -56,7 +56,7 @@ final class GroupCommit {
         done.awaitUninterruptibly();
       }
       if (durableTicket < ticket) {
-        String text = failure instanceof IOException e ? IoFailure.text(e) : "sync failed";
+        String text = failure instanceof IOException e ? IoFailure.reason(e) : "sync failed";
         throw new IOException(text, failure);
       }
     } finally {

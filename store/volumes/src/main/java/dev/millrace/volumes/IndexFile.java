@@ -94,12 +94,12 @@ final class IndexFile {
     if (!runNames.isEmpty()) {
       volume.runNumbers.set(Long.parseLong(runNames.getLast(), 0, 8, 16));
     }
-    Known known = new Known(Map.of(), false);
+    Known loaded = new Known(Map.of(), false);
     if (trusted && names.contains(NAME)) {
       try {
-        known = read();
+        loaded = read();
       } catch (IOException e) {
-        LOG.info("event=index-ignored file={} reason=\"{}\"", path, IoFailure.text(e));
+        LOG.info("event=index-ignored file={} reason=\"{}\"", path, IoFailure.reason(e));
       }
     }
     List<String> unused = new ArrayList<>(runNames);
@@ -108,10 +108,10 @@ final class IndexFile {
       try {
         volume.context.io().delete(volume.folder.resolve(name));
       } catch (IOException e) {
-        LOG.info("event=run-kept folder={} reason=\"{}\"", volume.folder, IoFailure.text(e));
+        LOG.info("event=run-kept folder={} reason=\"{}\"", volume.folder, IoFailure.reason(e));
       }
     }
-    return known;
+    return loaded;
   }
 
   @GuardedBy("volume.lock")
@@ -140,12 +140,12 @@ final class IndexFile {
     if (manifest.volumeNumber() != volume.id.value()) {
       throw new IOException("it is of another volume");
     }
-    Map<Long, IndexManifest.SegmentState> known = new HashMap<>();
+    Map<Long, IndexManifest.SegmentState> states = new HashMap<>();
     for (IndexManifest.SegmentState state : manifest.segments()) {
       // An empty segment may be missing, because compaction unlinks it after saving the index.
       if (state.liveBytes() > 0 || volume.segments.get(state.number()) != null) {
         checkSegment(state.number(), state.nonce(), state.lengthBytes());
-        known.put(state.number(), state);
+        states.put(state.number(), state);
       }
     }
     checkLastRecord(manifest.last());
@@ -163,9 +163,9 @@ final class IndexFile {
     for (IndexManifest.SegmentState state : manifest.segments()) {
       volume.segments.load(state);
     }
-    volume.segments.wrote(manifest.last());
+    volume.segments.recordWritten(manifest.last());
     volume.index.load(runs, manifest.chunkCount(), manifest.nextSequence());
-    return known;
+    return states;
   }
 
   @GuardedBy("volume.lock")
@@ -187,8 +187,8 @@ final class IndexFile {
     byte[] bytes = new byte[RecordLayout.GRANULE_BYTES];
     segment.file.read(ByteBuffer.wrap(bytes), last.offset());
     RecordHeader header =
-        switch (RecordCodec.decode(bytes, 0, segment.siteAt(last.offset()))) {
-          case Decoded.Intact<RecordHeader>(RecordHeader whole) -> whole;
+        switch (RecordCodec.decode(bytes, 0, segment.expectedPositionAt(last.offset()))) {
+          case Decoded.Intact<RecordHeader>(RecordHeader intact) -> intact;
           case Decoded.Damaged<RecordHeader>(var _, RecordHeader corrected) -> corrected;
           case Decoded.Blank<RecordHeader>() -> null;
         };

@@ -48,7 +48,7 @@ final class IndexReplay implements AutoCloseable {
     volume.context.unsaved().add(volume, header.extentBytes());
     IndexManifest.LastRecord last = IndexFile.lastRecord(segment, header);
     if (last != null) {
-      volume.segments.wrote(last);
+      volume.segments.recordWritten(last);
     }
     switch (header) {
       case RecordHeader.Chunk chunk ->
@@ -103,7 +103,7 @@ final class IndexReplay implements AutoCloseable {
       throw volume.indexDamaged(e);
     } catch (IOException e) {
       spillFailed = true;
-      LOG.warn("event=index-unsaved folder={} reason=\"{}\"", volume.folder, IoFailure.text(e));
+      LOG.warn("event=index-unsaved folder={} reason=\"{}\"", volume.folder, IoFailure.reason(e));
     }
     if (budget.heldChanges.used() + uncounted >= budget.heldChanges.limit) {
       throw volume.context.unsaved().refusal();
@@ -181,7 +181,7 @@ final class IndexReplay implements AutoCloseable {
       Segment segment = at.equals(best) ? null : volume.segments.get(at.segment());
       if (segment != null
           && targets.stream().noneMatch(it -> it.segment() == at.segment() && it.deletes(at))) {
-        segment.unsettled = true;
+        segment.mayHaveUntombstonedRecords = true;
       }
     }
   }

@@ -57,7 +57,7 @@ final class IndexRun {
         last = entry.local();
         entry = entries.next();
         if (++count % IndexPage.ENTRIES == 0 || entry == null) {
-          IndexPage.finish(out, nonce, IndexPage.count(count) - 1);
+          IndexPage.finish(out, nonce, IndexPage.pageCount(count) - 1);
         }
         if (!out.hasRemaining() || entry == null) {
           int length = out.position();
@@ -91,7 +91,7 @@ final class IndexRun {
   }
 
   private long pageCount() {
-    return IndexPage.count(state.entries());
+    return IndexPage.pageCount(state.entries());
   }
 
   private int entriesIn(long page) {
@@ -106,7 +106,7 @@ final class IndexRun {
     try {
       got = file.read(target.clear().limit(count * IndexPage.BYTES), first * IndexPage.BYTES);
     } catch (IOException e) {
-      throw new Unreadable(name() + ": " + IoFailure.text(e), e);
+      throw new Unreadable(name() + ": " + IoFailure.reason(e), e);
     }
     for (int i = 0; i < count; i++) {
       int start = i * IndexPage.BYTES;
@@ -229,7 +229,7 @@ final class IndexRun {
     try {
       volume.context.io().delete(file.path());
     } catch (IOException e) {
-      LOG.debug("event=run-kept file={} reason=\"{}\"", file.path(), IoFailure.text(e));
+      LOG.debug("event=run-kept file={} reason=\"{}\"", file.path(), IoFailure.reason(e));
     }
   }
 }

@@ -102,7 +102,7 @@ final class IndexScan {
     }
   }
 
-  ByPlace of(Segment segment) {
+  ByPlace chunksIn(Segment segment) {
     long number = segment.number();
     return new ByPlace(IndexEntry.place(number, 0), IndexEntry.place(number + 1, 0));
   }

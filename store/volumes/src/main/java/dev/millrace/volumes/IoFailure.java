@@ -36,9 +36,9 @@ enum IoFailure {
   /// `doing` names the operation that failed, such as `append to`.
   static MillraceException explain(String doing, Path file, IOException e) {
     if (e instanceof CheckedDisk.AbsentException) {
-      return new MillraceException(ErrorCode.IO_ERROR, doing + " " + file + ": " + text(e), e);
+      return new MillraceException(ErrorCode.IO_ERROR, doing + " " + file + ": " + reason(e), e);
     }
-    String what = doing + " " + file + ": " + text(e) + ": ";
+    String what = doing + " " + file + ": " + reason(e) + ": ";
     return switch (of(e)) {
       case FULL ->
           new MillraceException(
@@ -58,7 +58,7 @@ enum IoFailure {
   }
 
   /// Returns the reason for the failure, without the file name.
-  static String text(IOException e) {
+  static String reason(IOException e) {
     @Nullable String message =
         e instanceof FileSystemException failed && failed.getReason() != null
             ? failed.getReason()

@@ -118,7 +118,7 @@ final class OpenFiles {
     handle.users--;
   }
 
-  synchronized void wrote(Handle handle) {
+  synchronized void recordWrite(Handle handle) {
     handle.writes++;
   }
 
@@ -127,7 +127,7 @@ final class OpenFiles {
   }
 
   /// Records the end of a sync that covers the handle's first `writes` writes.
-  synchronized void synced(Handle handle, long writes) {
+  synchronized void recordSync(Handle handle, long writes) {
     handle.syncedWrites = Math.max(handle.syncedWrites, writes);
   }
 
@@ -146,7 +146,7 @@ final class OpenFiles {
     try {
       handle.file.close();
     } catch (IOException e) {
-      LOG.info("event=close-failed reason=\"{}\"", IoFailure.text(e));
+      LOG.info("event=close-failed reason=\"{}\"", IoFailure.reason(e));
     }
   }
 }

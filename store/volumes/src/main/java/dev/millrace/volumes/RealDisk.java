@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /// A `DiskIo` for the real file system.
 final class RealDisk implements DiskIo {
   @Override
-  public int key(Path path) throws IOException {
+  public int inodeKey(Path path) throws IOException {
     try {
       int key = Objects.hashCode(Files.readAttributes(path, BasicFileAttributes.class).fileKey());
       return key == NO_FILE ? 1 : key;
@@ -86,7 +86,7 @@ final class RealDisk implements DiskIo {
 
   @Override
   public AutoCloseable lock(Path folder) throws IOException {
-    return ProcessLock.take(folder.resolve(LOCK_FILE)).orElseThrow(() -> inUse(folder));
+    return ProcessLock.tryAcquire(folder.resolve(LOCK_FILE)).orElseThrow(() -> inUse(folder));
   }
 
   private static MillraceException inUse(Path folder) {

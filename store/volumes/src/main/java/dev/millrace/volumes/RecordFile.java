@@ -156,7 +156,7 @@ final class RecordFile {
     }
     byte[] meta = new byte[metaBytes];
     buffer.get(0, meta, 0, Math.min(bytesRead, metaBytes));
-    switch (RecordCodec.decode(meta, 0, segment.siteAt(at.offset()))) {
+    switch (RecordCodec.decode(meta, 0, segment.expectedPositionAt(at.offset()))) {
       case Decoded.Intact<RecordHeader>(RecordHeader header) -> {
         if (!(header instanceof RecordHeader.Chunk chunk)
             || !chunk.id().equals(id)

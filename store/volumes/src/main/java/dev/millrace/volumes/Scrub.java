@@ -91,9 +91,9 @@ final class Scrub {
     if (!entry.at().equals(volume.locate(entry.id()))) {
       return; // The chunk was deleted or replaced in the meantime.
     }
-    Damage damage = volume.damaged(entry.id(), segment, e);
+    Damage damage = volume.recordDamage(entry.id(), segment, e);
     damagedCount++;
-    if (repaired(entry, damage)) {
+    if (tryRepair(entry, damage)) {
       repairedCount++;
       if (listedRepairs < ScrubReport.MAX_LISTED) {
         listedRepairs++;
@@ -104,7 +104,7 @@ final class Scrub {
     }
   }
 
-  private boolean repaired(VolumeIndex.Entry entry, Damage damage) {
+  private boolean tryRepair(VolumeIndex.Entry entry, Damage damage) {
     Optional<EncryptedChunk> copy = repair.repair(damage);
     try {
       if (copy.isPresent()) {

@@ -36,7 +36,7 @@ final class Segment {
 
   /// Whether the segment may hold dead records that have no tombstone, which happens when
   /// compaction has copied chunks out of it. Guarded by the volume's lock.
-  boolean unsettled;
+  boolean mayHaveUntombstonedRecords;
 
   private final DiskVolume volume;
 
@@ -67,7 +67,7 @@ final class Segment {
     file.sync();
     volume.lock.lock();
     try {
-      extentTracker.durable(through);
+      extentTracker.markDurable(through);
     } finally {
       volume.lock.unlock();
     }
@@ -101,7 +101,7 @@ final class Segment {
     return new RecordHeader.Place(nonce, offset, extentTracker.durableThrough());
   }
 
-  RecordCodec.ExpectedPosition siteAt(long offset) {
+  RecordCodec.ExpectedPosition expectedPositionAt(long offset) {
     return new RecordCodec.ExpectedPosition(volume.id.value(), nonce, offset);
   }
 
@@ -124,13 +124,13 @@ final class Segment {
         extentTracker.tail(),
         liveBytes,
         markedThrough >= extentTracker.tail(),
-        unsettled,
+        mayHaveUntombstonedRecords,
         tombstoneCountsByTarget);
   }
 
   void load(IndexManifest.SegmentState state) {
     liveBytes = state.liveBytes();
-    unsettled = state.unsettled();
+    mayHaveUntombstonedRecords = state.unsettled();
     tombstoneCountsByTarget =
         state.tombstones().isEmpty() ? Map.of() : new HashMap<>(state.tombstones());
     markedThrough = state.marked() ? state.lengthBytes() : SegmentHeader.BLOCK_BYTES;
@@ -182,7 +182,7 @@ final class Segment {
   }
 
   /// Records that the segment's last record is a mark.
-  void marked() {
+  void recordMarkWritten() {
     markedThrough = extentTracker.tail();
   }
 }

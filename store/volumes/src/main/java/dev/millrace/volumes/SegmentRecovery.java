@@ -82,7 +82,7 @@ final class SegmentRecovery {
         unsynced.add(found);
       } catch (IOException e) {
         damage.add(
-            new Damage(null, segment.path(), found.offset(), "unreadable: " + IoFailure.text(e)));
+            new Damage(null, segment.path(), found.offset(), "unreadable: " + IoFailure.reason(e)));
       }
       accept(found);
     }
@@ -176,7 +176,7 @@ final class SegmentRecovery {
     try {
       segment.extentTracker.restart(Math.max(tail, SegmentHeader.BLOCK_BYTES));
       if (markEnd == tail) {
-        segment.marked();
+        segment.recordMarkWritten();
       }
     } finally {
       volume.lock.unlock();

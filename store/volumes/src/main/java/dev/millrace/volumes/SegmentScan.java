@@ -87,12 +87,12 @@ final class SegmentScan {
         if (unreadableAllowance-- == 0) {
           throw e;
         }
-        addGap(at, "unreadable: " + IoFailure.text(e));
+        addGap(at, "unreadable: " + IoFailure.reason(e));
         unreadableEnd = RecordLayout.align(size, RecordLayout.GRANULE_BYTES);
         at += RecordLayout.GRANULE_BYTES;
         continue;
       }
-      switch (RecordCodec.decode(window, index, segment.siteAt(at))) {
+      switch (RecordCodec.decode(window, index, segment.expectedPositionAt(at))) {
         case Decoded.Intact<RecordHeader>(RecordHeader header) -> {
           unreadableEnd = Math.min(unreadableEnd, at);
           records.accept(new Found(header, null));

@@ -81,7 +81,7 @@ final class SegmentSet {
   }
 
   /// Records that a chunk or tombstone has been written, to keep track of the volume's last record.
-  void wrote(IndexManifest.LastRecord record) {
+  void recordWritten(IndexManifest.LastRecord record) {
     last = record.place() > last.place() ? record : last;
   }
 
@@ -116,13 +116,13 @@ final class SegmentSet {
   }
 
   /// Closes `segment` to new records.
-  void seal(Segment segment) {
+  void deactivate(Segment segment) {
     if (active == segment) {
       active = null;
     }
   }
 
-  boolean isSealedAndIdle(Segment segment) {
+  boolean isInactiveAndIdle(Segment segment) {
     return active != segment && segment.extentTracker.idle() && segment.unpublishedChunks == 0;
   }
 
@@ -150,7 +150,7 @@ final class SegmentSet {
       return new Segment(volume, file, header.nonce());
     } catch (IOException e) {
       if (IoFailure.isPermanent(e)) {
-        volume.turnReadOnly("create " + path + ": " + IoFailure.text(e));
+        volume.turnReadOnly("create " + path + ": " + IoFailure.reason(e));
       }
       throw IoFailure.explain("create", path, e);
     }
@@ -171,7 +171,7 @@ final class SegmentSet {
 
   /// Deletes a segment that is no longer needed.
   void drop(Segment segment) throws IOException {
-    seal(segment);
+    deactivate(segment);
     volume.statsCache.changeFiles(() -> {
       segment.file.checkNotReplaced();
       volume.context.io().delete(segment.path());
@@ -196,28 +196,28 @@ final class SegmentSet {
   /// that the records before it were durable. The marks are not synced.
   ///
   /// @return whether any mark was written
-  boolean mark() {
+  boolean appendMarks() {
     boolean any = false;
     for (Segment segment : segments) {
       if (segment.needsMark()) {
-        any |= mark(segment);
+        any |= appendMarks(segment);
       }
     }
     return any;
   }
 
-  private boolean mark(Segment segment) {
+  private boolean appendMarks(Segment segment) {
     ExtentTracker.Extent extent =
         segment.extentTracker.reserve(RecordLayout.GRANULE_BYTES, RecordLayout.GRANULE_BYTES);
     RecordHeader mark = new RecordHeader.Mark(volume.id.value(), segment.placeAt(extent.offset));
     try {
       volume.statsCache.changeFiles(() -> volume.context.records().write(segment, mark));
-      segment.extentTracker.written(extent);
-      segment.marked();
+      segment.extentTracker.markWritten(extent);
+      segment.recordMarkWritten();
       return true;
     } catch (IOException e) {
       segment.extentTracker.retract(extent);
-      LOG.info("event=mark-failed file={} reason=\"{}\"", segment.path(), IoFailure.text(e));
+      LOG.info("event=mark-failed file={} reason=\"{}\"", segment.path(), IoFailure.reason(e));
       return false;
     }
   }

@@ -102,12 +102,12 @@ final class StoreBudget {
 
     void add(long amount) {
       long now = used.addAndGet(amount);
-      if (now >= warnedFrom() && now - amount < warnedFrom()) {
+      if (now >= warningThreshold() && now - amount < warningThreshold()) {
         LOG.warn("event=limit-near of={} used={} limit={} remedy=\"{}\"", name, now, limit, remedy);
       }
     }
 
-    private long warnedFrom() {
+    private long warningThreshold() {
       return limit / 5 * 4;
     }
 

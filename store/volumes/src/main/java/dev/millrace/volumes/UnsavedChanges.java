@@ -56,7 +56,7 @@ final class UnsavedChanges {
   }
 
   /// Adjusts the count of index entries held in memory by `entries`, which may be negative.
-  void held(int entries) {
+  void adjustHeldEntries(int entries) {
     heldEntries.addAndGet(entries);
     budget.heldChanges.add(entries);
   }

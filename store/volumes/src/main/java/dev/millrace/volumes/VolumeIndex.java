@@ -111,12 +111,12 @@ final class VolumeIndex {
   }
 
   /// Whether an append of this chunk is pending.
-  boolean isExpected(long local) {
+  boolean isAppendPending(long local) {
     return pending.contains(local);
   }
 
   /// Whether any append is pending.
-  boolean expectsAny() {
+  boolean hasPendingAppends() {
     return !pending.isEmpty();
   }
 
@@ -124,15 +124,15 @@ final class VolumeIndex {
     return chunkCount == 0 && pending.isEmpty();
   }
 
-  /// Marks an append of this chunk as pending, until [#noLongerExpected] is called.
-  void expect(long local) {
+  /// Marks an append of this chunk as pending, until [#endPendingAppend] is called.
+  void beginPendingAppend(long local) {
     if (pending.isEmpty()) {
       pending = new HashSet<>();
     }
     pending.add(local);
   }
 
-  void noLongerExpected(long local) {
+  void endPendingAppend(long local) {
     if (pending.remove(local) && pending.isEmpty()) {
       pending = Set.of(); // Free the set, since most volumes are idle.
     }
@@ -172,7 +172,7 @@ final class VolumeIndex {
     account(now, 1);
     IndexEntry entry = now == null ? new IndexEntry(local, 0, 0, 0, 0) : now.entry(local);
     if (changes.put(local, entry) == null) {
-      volume.context.unsaved().held(1);
+      volume.context.unsaved().adjustHeldEntries(1);
     }
   }
 
@@ -213,18 +213,18 @@ final class VolumeIndex {
 
   /// Installs the runs that a checkpoint has written, and drops the in-memory changes of `view`,
   /// which those runs now contain.
-  void saved(View view, List<IndexRun> now) {
+  void installSavedRuns(View view, List<IndexRun> now) {
     runs = List.copyOf(now);
     runsVersion++;
     int before = changes.size();
     view.changes().forEach(entry -> changes.remove(entry.local(), entry));
-    volume.context.unsaved().held(changes.size() - before);
+    volume.context.unsaved().adjustHeldEntries(changes.size() - before);
   }
 
   void close() {
     runs.forEach(IndexRun::close);
     runsVersion++;
-    volume.context.unsaved().held(-changes.size());
+    volume.context.unsaved().adjustHeldEntries(-changes.size());
     changes.clear();
   }
 

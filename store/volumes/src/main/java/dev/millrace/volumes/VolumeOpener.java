@@ -69,22 +69,22 @@ final class VolumeOpener {
     }
     List<String> names = volume.context.io().list(volume.folder);
     findSegments(names);
-    IndexFile.Known known = new IndexFile(volume, names, sizes).load(withIndex);
-    clean = !sizes.isEmpty() && known.segments().size() == sizes.size();
+    IndexFile.Known savedIndex = new IndexFile(volume, names, sizes).load(withIndex);
+    clean = !sizes.isEmpty() && savedIndex.segments().size() == sizes.size();
     if (!clean) {
-      syncNames();
+      syncFolder();
     }
-    if (known.converted() || !withIndex) {
+    if (savedIndex.converted() || !withIndex) {
       volume.context.unsaved().add(volume, 0);
     }
     try (IndexReplay replay = new IndexReplay(volume)) {
       for (Segment segment : volume.segments.all()) {
-        IndexManifest.SegmentState state = known.segments().get(segment.number());
+        IndexManifest.SegmentState state = savedIndex.segments().get(segment.number());
         recover(segment, state == null ? 0 : state.lengthBytes(), replay);
       }
       boolean replayedMany = replay.finish();
       volume.segments.resume();
-      return replayedMany || known.converted() || !withIndex;
+      return replayedMany || savedIndex.converted() || !withIndex;
     }
   }
 
@@ -96,11 +96,11 @@ final class VolumeOpener {
 
   /// Syncs the volume's folder. The previous process may have died before syncing the entry of a
   /// new file, which this process is about to rely on.
-  private void syncNames() {
+  private void syncFolder() {
     try {
       volume.context.io().syncFolder(volume.folder);
     } catch (IOException e) {
-      volume.turnReadOnly("sync " + volume.folder + ": " + IoFailure.text(e));
+      volume.turnReadOnly("sync " + volume.folder + ": " + IoFailure.reason(e));
     }
   }
 
@@ -178,7 +178,7 @@ final class VolumeOpener {
       volume.context.io().move(path, path.resolveSibling(path.getFileName() + SET_ASIDE_SUFFIX));
       volume.context.io().syncFolder(volume.folder);
     } catch (IOException e) {
-      volume.turnReadOnly("set " + path + " aside: " + IoFailure.text(e));
+      volume.turnReadOnly("set " + path + " aside: " + IoFailure.reason(e));
     }
   }
 
@@ -187,23 +187,24 @@ final class VolumeOpener {
       volume.context.io().delete(path);
       volume.context.io().syncFolder(volume.folder);
     } catch (IOException e) {
-      volume.turnReadOnly("remove " + path + ": " + IoFailure.text(e));
+      volume.turnReadOnly("remove " + path + ": " + IoFailure.reason(e));
     }
   }
 
   @GuardedBy("volume.lock")
-  private void recover(Segment segment, long known, IndexReplay replay) throws IOException {
+  private void recover(Segment segment, long indexedLengthBytes, IndexReplay replay)
+      throws IOException {
     SegmentRecovery recovery =
         new SegmentRecovery(
             volume,
             segment,
             sizes.getOrDefault(segment, 0L),
             header -> replay.add(segment, header));
-    recovery.examine(Math.max(known, SegmentHeader.BLOCK_BYTES));
+    recovery.examine(Math.max(indexedLengthBytes, SegmentHeader.BLOCK_BYTES));
     try {
       recovery.repair();
     } catch (IOException e) {
-      volume.turnReadOnly("repair " + segment.path() + ": " + IoFailure.text(e));
+      volume.turnReadOnly("repair " + segment.path() + ": " + IoFailure.reason(e));
       recovery.resume();
     }
     damage.addAll(recovery.damage());

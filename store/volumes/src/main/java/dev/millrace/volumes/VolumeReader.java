@@ -136,16 +136,16 @@ final class VolumeReader {
       } catch (IOException e) {
         if (at.equals(volume.locate(chunk))) {
           volume.checkOpen();
-          volume.damaged(chunk, segment, new DamagedRecord(e, at.offset()));
+          volume.recordDamage(chunk, segment, new DamagedRecord(e, at.offset()));
           throw new MillraceException(
               ErrorCode.IO_ERROR,
               "read %s: %s: read another copy; check the disk (dmesg, smartctl)"
-                  .formatted(segment.path(), IoFailure.text(e)),
+                  .formatted(segment.path(), IoFailure.reason(e)),
               e);
         }
       } catch (DamagedRecord e) {
         if (at.equals(volume.locate(chunk))) {
-          Damage damage = volume.damaged(chunk, segment, e);
+          Damage damage = volume.recordDamage(chunk, segment, e);
           throw new MillraceException(
               ErrorCode.CORRUPT_DATA,
               damage.describe() + ": read another copy; a scrub repairs it where there is one",

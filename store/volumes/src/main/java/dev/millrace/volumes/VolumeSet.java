@@ -55,7 +55,7 @@ final class VolumeSet {
       context.unsaved().makeRoom();
     }
     if (!clean || volumes.isEmpty()) {
-      String failure = folder.syncNames();
+      String failure = folder.syncFolders();
       if (!failure.isEmpty()) {
         volumes.values().forEach(volume -> volume.turnReadOnly(failure));
       }
@@ -121,7 +121,7 @@ final class VolumeSet {
   }
 
   /// Returns the next volume after `id`, or the first volume if `id` is null.
-  Optional<VolumeId> after(@Nullable VolumeId id) {
+  Optional<VolumeId> nextVolumeId(@Nullable VolumeId id) {
     return Optional.ofNullable(id == null ? volumes.firstEntry() : volumes.higherEntry(id))
         .map(Map.Entry::getKey);
   }
@@ -181,7 +181,7 @@ final class VolumeSet {
       old.discard();
       DiskVolume volume = reopenWithoutIndex(old);
       put(volume);
-      volume.inherit(old);
+      volume.inheritStateFrom(old);
       if (old.isUnreadable() || volume.usage().chunks() != old.usage().chunks()) {
         changedByRebuild.add(old.id);
       }
@@ -255,7 +255,7 @@ final class VolumeSet {
     DiskVolume volume = volumes.get(id);
     try {
       if (volume != null) {
-        context.io().check(volume.folder);
+        context.io().checkNotReplaced(volume.folder);
         for (Segment segment : volume.statsCache.read().segments()) {
           if (context.budget().files.isOpen(segment.file)) {
             segment.file.checkNotReplaced();
@@ -263,7 +263,7 @@ final class VolumeSet {
         }
       }
     } catch (IOException e) {
-      LOG.debug("event=volume-check-failed volume={} reason=\"{}\"", id, IoFailure.text(e));
+      LOG.debug("event=volume-check-failed volume={} reason=\"{}\"", id, IoFailure.reason(e));
     }
     return context.io().isAbsent();
   }
@@ -316,7 +316,7 @@ final class VolumeSet {
   }
 
   /// Forgets a volume if it is empty, and returns whether the volume is now gone.
-  boolean abandon(VolumeId id) {
+  boolean forgetIfEmpty(VolumeId id) {
     lock.lock();
     try {
       DiskVolume volume = volumes.get(id);
@@ -336,7 +336,7 @@ final class VolumeSet {
       checkOpen();
       DiskVolume volume = volumes.get(id);
       if (volume != null) {
-        volume.admission().enter(new VolumeEpoch(epoch, false));
+        volume.admission().advanceEpoch(new VolumeEpoch(epoch, false));
         remove(volume);
         volume.discard();
       }

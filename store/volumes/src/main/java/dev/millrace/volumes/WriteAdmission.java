@@ -39,15 +39,15 @@ final class WriteAdmission {
     if (!volume.context.io().exists(file)) {
       return null;
     }
-    Optional<VolumeEpoch> known =
+    Optional<VolumeEpoch> storedEpoch =
         VolumeEpoch.decode(DiskFolder.readSmall(volume.context.io(), file));
     volume.lock.lock();
     try {
-      epoch = known.orElse(new VolumeEpoch(0, false));
+      epoch = storedEpoch.orElse(new VolumeEpoch(0, false));
     } finally {
       volume.lock.unlock();
     }
-    return known.isPresent() ? null : new Damage(null, file, 0, "epoch");
+    return storedEpoch.isPresent() ? null : new Damage(null, file, 0, "epoch");
   }
 
   VolumeEpoch epoch() {
@@ -79,7 +79,7 @@ final class WriteAdmission {
   /// admitted.
   ///
   /// @throws MillraceException STALE_EPOCH if the volume already has a later epoch
-  void enter(VolumeEpoch next) {
+  void advanceEpoch(VolumeEpoch next) {
     volume.lock.lock();
     try {
       volume.checkWritable();
@@ -88,7 +88,7 @@ final class WriteAdmission {
       }
       epochChangesInProgress++;
       try {
-        volume.awaitArrivals();
+        volume.awaitPendingAppends();
         if (next.number() < epoch.number()) {
           throw stale(volume.id, "is " + epoch + ", too late to be " + next);
         }
@@ -97,7 +97,7 @@ final class WriteAdmission {
         epoch = next;
       } catch (IOException e) {
         if (IoFailure.isPermanent(e)) {
-          volume.turnReadOnly("write " + file + ": " + IoFailure.text(e));
+          volume.turnReadOnly("write " + file + ": " + IoFailure.reason(e));
         }
         throw IoFailure.explain("write", file, e);
       } finally {

@@ -147,7 +147,8 @@ final class BatchFaultsTest {
             : null);
     assertFails(ErrorCode.DISK_FULL, () -> store.appendAll(batch(2, 3, 4), 1));
     assertThat(store.chunks(null, 10)).extracting(ChunkId::local).containsExactly(1L, 2L);
-    store.enter(new VolumeId(1), new VolumeEpoch(2, true)); // It waits for all chunks on their way.
+    store.advanceEpoch(
+        new VolumeId(1), new VolumeEpoch(2, true)); // It waits for all chunks on their way.
     store.appendAll(batch(2, 3, 4), 2);
     DiskStore again = reopen();
     assertThat(again.damageAtOpen()).isEmpty();
@@ -158,7 +159,7 @@ final class BatchFaultsTest {
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void batchesWithTheSameChunksDoNotWaitForEachOther() {
     DiskStore store = open();
-    store.enter(new VolumeId(1), Chunks.EPOCH);
+    store.advanceEpoch(new VolumeId(1), Chunks.EPOCH);
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (long local = 0; local < 20; local += 2) {
         long one = local;

@@ -34,7 +34,7 @@ final class Chunks {
 
   /// Stores a chunk in its volume, which is made if it isn't there.
   static void append(ChunkStore store, EncryptedChunk chunk) {
-    store.enter(chunk.id().volume(), EPOCH);
+    store.advanceEpoch(chunk.id().volume(), EPOCH);
     store.append(chunk, EPOCH.number());
   }
 

@@ -277,9 +277,9 @@ final class DiskFaultsTest {
     assertFails(ErrorCode.IO_ERROR, () -> Chunks.read(store, chunk));
     disk.failing(on(SimulatedDisk.Operation.WRITE, EIO));
     store.read(chunk.id(), 0, 1, new byte[EncryptedChunk.ENCRYPTED_FRAME_BYTES]);
-    assertThat(store.damaged(chunk.id().volume()).size()).isOne();
+    assertThat(store.damagedChunks(chunk.id().volume()).size()).isOne();
     assertHolds(store, chunk);
-    assertThat(store.damaged(chunk.id().volume()).size()).isZero();
+    assertThat(store.damagedChunks(chunk.id().volume()).size()).isZero();
   }
 
   @Test
@@ -423,10 +423,10 @@ final class DiskFaultsTest {
       DiskStore store =
           DiskStore.open(one, FOLDER, Chunks.NODE, OPTIONS, Chunks.ids(1), Clock.system(), true);
       Chunks.append(store, Chunks.of(1, 1, 5_000));
-      store.enter(volume, new VolumeEpoch(2, false));
+      store.advanceEpoch(volume, new VolumeEpoch(2, false));
       one.crashAfter(crash);
       try {
-        store.enter(volume, new VolumeEpoch(3, true));
+        store.advanceEpoch(volume, new VolumeEpoch(3, true));
         acknowledged++;
       } catch (MillraceException e) {
         assertThat(e.code()).isEqualTo(ErrorCode.IO_ERROR);
@@ -443,7 +443,7 @@ final class DiskFaultsTest {
       if (acknowledged > 0) {
         again.append(Chunks.of(1, 2, 5_000), 3);
       }
-      again.enter(volume, new VolumeEpoch(3, true));
+      again.advanceEpoch(volume, new VolumeEpoch(3, true));
       again.append(Chunks.of(1, 3, 5_000), 3);
     }
   }
@@ -458,7 +458,7 @@ final class DiskFaultsTest {
     assertThat(store.damageAtOpen()).isEmpty();
     store.append(Chunks.of(1, 2, 5_000), 0);
     assertFails(ErrorCode.STALE_EPOCH, () -> store.append(Chunks.of(1, 3, 5_000), 1));
-    store.enter(new VolumeId(1), Chunks.EPOCH);
+    store.advanceEpoch(new VolumeId(1), Chunks.EPOCH);
     store.append(Chunks.of(1, 3, 5_000), 1);
     assertThat(store.usage().chunks()).isEqualTo(3);
   }

@@ -13,9 +13,9 @@ final class DiskLatencyTrackerTest {
   void aSlowCallCountsWhileItRunsAndUntilTheNextOneEnds() {
     latencyTracker.run(() -> {
       clock.advanceMillis(30_000);
-      assertThat(latencyTracker.oldest()).hasSeconds(30);
+      assertThat(latencyTracker.oldestRunningAge()).hasSeconds(30);
     });
-    assertThat(latencyTracker.oldest()).isZero();
+    assertThat(latencyTracker.oldestRunningAge()).isZero();
     assertThat(latencyTracker.delay()).hasSeconds(30);
     latencyTracker.run(() -> {});
     assertThat(latencyTracker.delay()).isZero();

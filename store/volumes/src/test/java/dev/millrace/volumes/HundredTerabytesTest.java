@@ -133,7 +133,7 @@ final class HundredTerabytesTest {
   }
 
   private void fill(Disks disks, long volume) {
-    disks.enter(new VolumeId(volume), Chunks.EPOCH);
+    disks.advanceEpoch(new VolumeId(volume), Chunks.EPOCH);
     var chunks = LongStream.range(0, SEGMENTS_OF_A_VOLUME).mapToObj(i -> chunk(volume, i)).toList();
     disks.appendAll(new ChunkBatch(chunks), Chunks.EPOCH.number());
     assertThat(budget.heldChanges.used()).isLessThan(4 * CHANGES);

@@ -62,7 +62,7 @@ final class IndexFileTest {
   }
 
   private void fill(DiskStore store, int batches, LongUnaryOperator localOf) {
-    store.enter(ID, Chunks.EPOCH);
+    store.advanceEpoch(ID, Chunks.EPOCH);
     for (int i = 0; i < batches; i++) {
       List<EncryptedChunk> batch = new ArrayList<>();
       while (batch.size() < 10) {
@@ -235,7 +235,7 @@ final class IndexFileTest {
             : null);
     store.scrub(ID, ScrubThrottle.UNBOUNDED, ChunkRepair.NONE);
     store.scrub(ID, ScrubThrottle.UNBOUNDED, ChunkRepair.NONE);
-    assertThat(store.damaged(ID).locals()).hasSize(1);
+    assertThat(store.damagedChunks(ID).locals()).hasSize(1);
     assertThat(store.usage().damagedChunks()).isEqualTo(10);
     assertThat(stored).noneMatch(chunk -> store.isIntact(chunk.id()));
 
@@ -319,18 +319,18 @@ final class IndexFileTest {
     DiskStore store = open(32, 2 * StoreBudget.VOLUME_HEAP_BYTES);
     Chunks.append(store, Chunks.of(1, 1, 10));
     Chunks.append(store, Chunks.of(2, 1, 10));
-    assertThatThrownBy(() -> store.enter(new VolumeId(3), Chunks.EPOCH))
+    assertThatThrownBy(() -> store.advanceEpoch(new VolumeId(3), Chunks.EPOCH))
         .hasMessageContaining("give it a larger heap");
     assertThat(store.volumeHeapPercent()).isGreaterThanOrEqualTo(100);
     Chunks.append(store, Chunks.of(2, 2, 10));
     store.drop(ID, 2);
-    store.enter(new VolumeId(3), Chunks.EPOCH);
+    store.advanceEpoch(new VolumeId(3), Chunks.EPOCH);
   }
 
   @Test
   void writersReadersAndCompactionGoOnWhileRunsAreReplaced() throws Exception {
     DiskStore store = open(16, Long.MAX_VALUE);
-    store.enter(ID, Chunks.EPOCH);
+    store.advanceEpoch(ID, Chunks.EPOCH);
     List<Future<List<EncryptedChunk>>> writers = new ArrayList<>();
     try (ExecutorService threads = Executors.newFixedThreadPool(6)) {
       for (int thread = 0; thread < 6; thread++) {

@@ -22,7 +22,7 @@ final class MemoryChunkStore implements ChunkStore {
   private final Map<VolumeId, VolumeEpoch> epochs = new HashMap<>();
 
   @Override
-  public synchronized void enter(VolumeId volume, VolumeEpoch epoch) {
+  public synchronized void advanceEpoch(VolumeId volume, VolumeEpoch epoch) {
     if (epoch.number() < epochs.getOrDefault(volume, epoch).number()) {
       throw new MillraceException(ErrorCode.STALE_EPOCH, volume + ": later: ask again");
     }
@@ -49,7 +49,7 @@ final class MemoryChunkStore implements ChunkStore {
 
   @Override
   public synchronized void drop(VolumeId volume, long epoch) {
-    enter(volume, new VolumeEpoch(epoch, false));
+    advanceEpoch(volume, new VolumeEpoch(epoch, false));
     epochs.remove(volume);
     chunks.keySet().removeIf(chunk -> chunk.volume().equals(volume));
   }

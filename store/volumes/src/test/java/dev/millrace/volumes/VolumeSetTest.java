@@ -29,7 +29,7 @@ final class VolumeSetTest {
           operation == SimulatedDisk.Operation.READ ? "Input/output error" : null);
       Throwable forgetting = catchThrowable(() -> store.forgetVanished(ID));
       disk.healthy();
-      Throwable entering = catchThrowable(() -> store.enter(ID, Chunks.EPOCH));
+      Throwable entering = catchThrowable(() -> store.advanceEpoch(ID, Chunks.EPOCH));
 
       assertThat(disk.files()).contains(FOLDER.resolve("volumes/" + ID + "/00000002.seg"));
       assertThat(forgetting).isNull();

@@ -56,7 +56,7 @@ public final class Nothing implements Instruction {
 
   private record EmptyPlan(int tasks) implements StagePlan {
     @Override
-    public Stage after(int stage, List<TaskResult> results) {
+    public Stage nextStage(int stage, List<TaskResult> results) {
       return new EmptyStage(tasks);
     }
   }

@@ -87,7 +87,7 @@ public class VolumeBenchmark {
         new EncryptedChunk(
             id, plainBytes, Bytes.EMPTY, content, EncryptedChunk.encryptedLength(plainBytes));
     DiskStore open = Objects.requireNonNull(store);
-    open.enter(id.volume(), EPOCH); // makes it, the first time
+    open.advanceEpoch(id.volume(), EPOCH); // makes it, the first time
     open.append(chunk, EPOCH.number());
     return id;
   }

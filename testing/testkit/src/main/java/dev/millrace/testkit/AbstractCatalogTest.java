@@ -578,7 +578,7 @@ public abstract class AbstractCatalogTest extends AbstractConditionsTest {
     try {
       assertThat(call.get()).isNotNull();
     } catch (MillraceException e) {
-      assertThat(CatalogMaster.isOutcome(e)).as("%s", e.getMessage()).isTrue();
+      assertThat(CatalogMaster.isFinalOutcome(e)).as("%s", e.getMessage()).isTrue();
     }
   }
 }

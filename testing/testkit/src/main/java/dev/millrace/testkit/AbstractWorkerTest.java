@@ -333,12 +333,12 @@ public abstract class AbstractWorkerTest {
     TaskOrder second = order(command("cat"), input("b\n"));
     TaskResult recorded = finish(first);
     HeldAttempt other = HeldAttempt.of(second, Optional.of(finish(second)));
-    assertThat(house.worker().held())
+    assertThat(house.worker().heldAttempts())
         .containsExactly(HeldAttempt.of(first, Optional.of(recorded)), other);
     house.worker().release(List.of(first.attempt()));
-    assertThat(house.worker().held()).containsExactly(other);
+    assertThat(house.worker().heldAttempts()).containsExactly(other);
     house.worker().discard(List.of(first.attempt(), second.attempt()));
-    assertThat(house.worker().held()).isEmpty();
+    assertThat(house.worker().heldAttempts()).isEmpty();
   }
 
   @Test
@@ -348,12 +348,12 @@ public abstract class AbstractWorkerTest {
     TaskOrder running = order(waitsForB, input("b\n"));
     start(running);
     house.worker().endJob(new JobId(new Id128(9, 9)));
-    assertThat(house.worker().held())
+    assertThat(house.worker().heldAttempts())
         .hasSize(2)
         .contains(HeldAttempt.of(running, Optional.empty()));
     house.worker().endJob(JOB);
     assertThat(((TaskReport.Failed) reports.take()).code()).isEqualTo(ErrorCode.CANCELLED);
-    assertThat(house.worker().held()).isEmpty();
+    assertThat(house.worker().heldAttempts()).isEmpty();
   }
 
   @Test

@@ -219,7 +219,7 @@ public final class MemoryWorker implements Worker {
   @Override
   public synchronized void endJob(JobId job) {
     calls.add(new WorkerDirective.EndJob(offer.node(), job));
-    for (HeldAttempt one : held()) {
+    for (HeldAttempt one : heldAttempts()) {
       if (one.job().equals(job)) {
         stop(one.attempt());
         held.remove(one.attempt());
@@ -228,7 +228,7 @@ public final class MemoryWorker implements Worker {
   }
 
   @Override
-  public synchronized List<HeldAttempt> held() {
+  public synchronized List<HeldAttempt> heldAttempts() {
     return List.copyOf(held.values());
   }
 

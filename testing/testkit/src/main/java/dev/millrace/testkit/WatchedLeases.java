@@ -37,9 +37,9 @@ public final class WatchedLeases implements VolumeLeases {
   }
 
   @Override
-  public void report(VolumeLease lease, NodeId member, ErrorCode reason) {
+  public void reportFailure(VolumeLease lease, NodeId member, ErrorCode reason) {
     blamed.add(member);
-    real.report(lease, member, reason);
+    real.reportFailure(lease, member, reason);
   }
 
   @Override

@@ -55,11 +55,11 @@ final class CallCodecTest {
     for (int i = 0; i < Seeds.rounds(ROUNDS); i++) {
       for (CatalogCommand<?> command : calls.commands()) {
         CommandId id = calls.id();
-        assertThat(CallCodec.readCall(CallCodec.call(id, command)))
+        assertThat(CallCodec.readCall(CallCodec.encodeCall(id, command)))
             .isEqualTo(new CallCodec.Call.Execution(id, command));
       }
       for (CatalogQuery<?> query : calls.queries()) {
-        assertThat(CallCodec.readCall(CallCodec.call(query)))
+        assertThat(CallCodec.readCall(CallCodec.encodeCall(query)))
             .isEqualTo(new CallCodec.Call.Read(query));
       }
     }
@@ -76,14 +76,14 @@ final class CallCodecTest {
 
   private static <R> void survives(RandomCalls calls, CatalogCommand<R> command) {
     R result = calls.answer(command);
-    byte[] bytes = CallCodec.response(command, result);
+    byte[] bytes = CallCodec.encodeResponse(command, result);
     Object read = CallCodec.readResponse(command, bytes);
     assertThat(read).as("%s", command).isEqualTo(result);
   }
 
   private static <R> void survives(RandomCalls calls, CatalogQuery<R> query) {
     R result = calls.answer(query);
-    byte[] bytes = CallCodec.response(query, result);
+    byte[] bytes = CallCodec.encodeResponse(query, result);
     Object read = CallCodec.readResponse(query, bytes);
     assertThat(read).as("%s", query).isEqualTo(result);
   }
@@ -130,7 +130,7 @@ final class CallCodecTest {
             Volume.State.SEALED,
             Long.MAX_VALUE);
     byte[] answer =
-        CallCodec.response(
+        CallCodec.encodeResponse(
             query, new LocatedVersion(version, Collections.nCopies(2 * promised, row)));
     assertThat(answer.length).isBetween(CallCodec.RESPONSE_BYTES - 192, CallCodec.RESPONSE_BYTES);
     assertThat(CallCodec.readResponse(query, answer).volumes().size())
@@ -150,22 +150,22 @@ final class CallCodecTest {
 
   private static List<byte[]> commandBytes(RandomCalls calls) {
     CommandId id = calls.id();
-    return calls.commands().stream().map(command -> CallCodec.call(id, command)).toList();
+    return calls.commands().stream().map(command -> CallCodec.encodeCall(id, command)).toList();
   }
 
   private static <R> byte[] answerBytes(RandomCalls calls, CatalogQuery<R> query) {
-    return CallCodec.response(query, calls.answer(query));
+    return CallCodec.encodeResponse(query, calls.answer(query));
   }
 
   private static <R> byte[] answerBytes(RandomCalls calls, CatalogCommand<R> command) {
-    return CallCodec.response(command, calls.answer(command));
+    return CallCodec.encodeResponse(command, calls.answer(command));
   }
 
   @Test
   void everyCodeOfAFailureSurvivesTheTrip() {
     CatalogCommand<?> command = new CatalogCommand.Touch(java.util.Optional.empty());
     for (ErrorCode code : ErrorCode.values()) {
-      byte[] bytes = CallCodec.response(new MillraceException(code, "it: broke: go"));
+      byte[] bytes = CallCodec.encodeResponse(new MillraceException(code, "it: broke: go"));
       assertThatThrownBy(() -> CallCodec.readResponse(command, bytes))
           .hasMessage("it: broke: go")
           .isInstanceOfSatisfying(
@@ -197,11 +197,11 @@ final class CallCodecTest {
     RandomCalls calls = new RandomCalls(random, 3);
     for (int i = 0; i < Seeds.rounds(5); i++) {
       for (CatalogCommand<?> command : calls.commands()) {
-        refused(random, CallCodec.call(calls.id(), command), CallCodec::readCall);
+        refused(random, CallCodec.encodeCall(calls.id(), command), CallCodec::readCall);
         refused(random, answerBytes(calls, command), read(command));
       }
       for (CatalogQuery<?> query : calls.queries()) {
-        refused(random, CallCodec.call(query), CallCodec::readCall);
+        refused(random, CallCodec.encodeCall(query), CallCodec::readCall);
         refused(random, answerBytes(calls, query), read(query));
       }
     }
@@ -232,11 +232,11 @@ final class CallCodecTest {
     RandomCalls calls = new RandomCalls(random, 3);
     for (int i = 0; i < Seeds.rounds(5); i++) {
       for (CatalogCommand<?> command : calls.commands()) {
-        forged(random, CallCodec.call(calls.id(), command), CallCodec::readCall);
+        forged(random, CallCodec.encodeCall(calls.id(), command), CallCodec::readCall);
         forged(random, answerBytes(calls, command), read(command));
       }
       for (CatalogQuery<?> query : calls.queries()) {
-        forged(random, CallCodec.call(query), CallCodec::readCall);
+        forged(random, CallCodec.encodeCall(query), CallCodec::readCall);
         forged(random, answerBytes(calls, query), read(query));
       }
     }
@@ -280,7 +280,7 @@ final class CallCodecTest {
   @Test
   void anAnswerToAnotherQuestionIsRefused() {
     byte[] answer =
-        CallCodec.response(
+        CallCodec.encodeResponse(
             new CatalogCommand.Touch(java.util.Optional.empty()), CatalogCommand.Done.DONE);
     assertThatThrownBy(
             () -> CallCodec.readResponse(new CatalogQuery.ListBuckets(Optional.empty()), answer))

@@ -82,7 +82,7 @@ final class DataPortTest {
       SSLContext tls = cluster.start(number++, role).connections().context(server.id());
       try (ConnectionPool connections = new ConnectionPool("127.0.0.1", server.port().port(), tls);
           HttpConnection calls = connections.connect()) {
-        calls.offerCalls("/calls/", "Host: x\r\n");
+        calls.requestCallUpgrade("/calls/", "Host: x\r\n");
         for (Service service : Service.values()) {
           boolean allowed = service.port() == Service.Port.DATA && service.admits(Set.of(role));
           assertThat(post(connections, "/calls/" + echo(service).path()))
@@ -129,7 +129,7 @@ final class DataPortTest {
       }
       assertThat(post(plain, "/api/v1/nodes")).isEqualTo(401);
       HttpConnection connection = plain.connect();
-      connection.offerCalls("/calls/", "Host: x\r\n");
+      connection.requestCallUpgrade("/calls/", "Host: x\r\n");
       assertThat(connection.upgraded()).isFalse();
     }
   }
@@ -148,7 +148,7 @@ final class DataPortTest {
         new ConnectionPool(
             "127.0.0.1", server.port().port(), storage.connections().context(server.id()))) {
       HttpConnection connection = connections.connect();
-      connection.offerCalls("/calls/", "Host: x\r\n");
+      connection.requestCallUpgrade("/calls/", "Host: x\r\n");
       assertThat(call(connection, ECHO.path(), CallCodec.CALL_BYTES + 1)).isEqualTo(413);
       assertThat(call(connection, broken.path(), 0)).isEqualTo(500);
       byte[] large = new byte[1_000_003];

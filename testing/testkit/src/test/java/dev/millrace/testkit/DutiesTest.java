@@ -50,7 +50,7 @@ final class DutiesTest {
   }
 
   private void reopen() {
-    duties = new Duties(clock, file).over(catalog);
+    duties = new Duties(clock, file).withCatalog(catalog);
   }
 
   private DutyState state(Duty duty) {
@@ -137,7 +137,7 @@ final class DutiesTest {
   @Tag("slow")
   void anHourlyTaskRunsSoonAfterAnElection() throws Exception {
     var ran = new CountDownLatch(1);
-    try (var _ = new Duties(clock).over(catalog).start(Duty.LIFECYCLE, ran::countDown)) {
+    try (var _ = new Duties(clock).withCatalog(catalog).start(Duty.LIFECYCLE, ran::countDown)) {
       ran.await();
     }
   }

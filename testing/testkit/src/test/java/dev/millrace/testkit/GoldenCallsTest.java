@@ -72,19 +72,22 @@ final class GoldenCallsTest {
     Map<String, Golden> golden = golden("calls.txt");
     for (CatalogCommand<?> command : calls.commands()) {
       String name = command.getClass().getSimpleName();
-      Golden written = require(golden, name, Golden.of(CallCodec.call(ID, command), text(command)));
+      Golden written =
+          require(golden, name, Golden.of(CallCodec.encodeCall(ID, command), text(command)));
       CallCodec.Call.Execution read =
           (CallCodec.Call.Execution) CallCodec.readCall(written.bytes());
       assertThat(read.id()).isEqualTo(ID);
       assertThat(text(read.command())).as(name).isEqualTo(written.text());
-      assertThat(CallCodec.call(read.id(), read.command())).as(name).isEqualTo(written.bytes());
+      assertThat(CallCodec.encodeCall(read.id(), read.command()))
+          .as(name)
+          .isEqualTo(written.bytes());
     }
     for (CatalogQuery<?> query : calls.queries()) {
       String name = query.getClass().getSimpleName();
-      Golden written = require(golden, name, Golden.of(CallCodec.call(query), text(query)));
+      Golden written = require(golden, name, Golden.of(CallCodec.encodeCall(query), text(query)));
       CallCodec.Call.Read read = (CallCodec.Call.Read) CallCodec.readCall(written.bytes());
       assertThat(text(read.query())).as(name).isEqualTo(written.text());
-      assertThat(CallCodec.call(read.query())).as(name).isEqualTo(written.bytes());
+      assertThat(CallCodec.encodeCall(read.query())).as(name).isEqualTo(written.bytes());
     }
   }
 
@@ -96,8 +99,8 @@ final class GoldenCallsTest {
     calls.queries().forEach(query -> answer(golden, calls, query));
     MillraceException failure = new MillraceException(ErrorCode.NO_SUCH_JOB, "it: broke: go");
     Golden written =
-        require(golden, "Failure", Golden.of(CallCodec.response(failure), "it: broke: go"));
-    assertThat(CallCodec.response(failure)).isEqualTo(written.bytes());
+        require(golden, "Failure", Golden.of(CallCodec.encodeResponse(failure), "it: broke: go"));
+    assertThat(CallCodec.encodeResponse(failure)).isEqualTo(written.bytes());
   }
 
   private static <R> void answer(
@@ -105,10 +108,10 @@ final class GoldenCallsTest {
     R result = calls.answer(command);
     String name = command.getClass().getSimpleName();
     Golden written =
-        require(golden, name, Golden.of(CallCodec.response(command, result), text(result)));
+        require(golden, name, Golden.of(CallCodec.encodeResponse(command, result), text(result)));
     R read = CallCodec.readResponse(command, written.bytes());
     assertThat(text(read)).as(name).isEqualTo(written.text());
-    assertThat(CallCodec.response(command, read)).as(name).isEqualTo(written.bytes());
+    assertThat(CallCodec.encodeResponse(command, read)).as(name).isEqualTo(written.bytes());
   }
 
   private static <R> void answer(
@@ -116,10 +119,10 @@ final class GoldenCallsTest {
     R result = calls.answer(query);
     String name = query.getClass().getSimpleName();
     Golden written =
-        require(golden, name, Golden.of(CallCodec.response(query, result), text(result)));
+        require(golden, name, Golden.of(CallCodec.encodeResponse(query, result), text(result)));
     R read = CallCodec.readResponse(query, written.bytes());
     assertThat(text(read)).as(name).isEqualTo(written.text());
-    assertThat(CallCodec.response(query, read)).as(name).isEqualTo(written.bytes());
+    assertThat(CallCodec.encodeResponse(query, read)).as(name).isEqualTo(written.bytes());
   }
 
   private static Golden require(Map<String, Golden> golden, String name, Golden now) {

@@ -49,7 +49,7 @@ final class OlderMasterTest {
 
   private static byte[] answer(byte[] call) {
     if (CallCodec.readCall(call) instanceof CallCodec.Call.Read(CatalogQuery.CountSessions q)) {
-      return CallCodec.response(q, 0);
+      return CallCodec.encodeResponse(q, 0);
     }
     throw new MillraceException(
         ErrorCode.HOME_VERSION, "a call: a newer version wrote it: upgrade");

@@ -215,10 +215,10 @@ final class RemoteWorkersTest {
         };
     WorkerEventQueue next = WorkerEventQueue.of(network.balancer(EPOCH + 1, slow));
     Worker adopted = next.next(Worker.class);
-    assertThat(adopted.held()).hasSameSizeAs(held).allMatch(one -> one.result().isEmpty());
+    assertThat(adopted.heldAttempts()).hasSameSizeAs(held).allMatch(one -> one.result().isEmpty());
     verified.countDown();
     held.stream().skip(1).forEach(_ -> next.next(TaskReport.Finished.class));
-    assertThat(adopted.held()).containsExactlyInAnyOrderElementsOf(held);
+    assertThat(adopted.heldAttempts()).containsExactlyInAnyOrderElementsOf(held);
     assertThat(finish(FIRST.attempt(), 0)).isEqualTo(next.next(TaskReport.class));
     adopted.discard(List.of(SECOND.attempt()));
     expect(
@@ -240,12 +240,12 @@ final class RemoteWorkersTest {
     finish(FIRST.attempt(), 0);
 
     network.members().put(MEMBER);
-    assertThat(news.next(Worker.class).held()).isEmpty();
+    assertThat(news.next(Worker.class).heldAttempts()).isEmpty();
     expect(
         new WorkerDirective.Discard(NODE, FIRST.attempt()),
         new WorkerDirective.Release(NODE, List.of(SECOND.attempt())),
         new WorkerDirective.EndJob(NODE, JOB));
-    assertThat(worker.held()).isEmpty();
+    assertThat(worker.heldAttempts()).isEmpty();
   }
 
   @Test
@@ -348,7 +348,7 @@ final class RemoteWorkersTest {
     watched.countDown();
     assertThat(next.next(TaskReport.Failed.class).attempt()).isEqualTo(FIRST.attempt());
     expect(new WorkerDirective.Release(NODE, List.of(FIRST.attempt())));
-    assertThat(doubted.held()).isEmpty();
+    assertThat(doubted.heldAttempts()).isEmpty();
     TaskOrder order = order(EPOCH + 1, 2);
     doubted.start(order(EPOCH + 1, 1));
     doubted.start(order);

@@ -27,7 +27,7 @@ final class ZmqMessengerContractTest extends AbstractMessengerTest {
   private final MemberKeys memberKeys =
       new MemberKeys() {
         @Override
-        public Optional<Identity> withKey(Bytes curveKey) {
+        public Optional<Identity> findByCurveKey(Bytes curveKey) {
           return Stream.of(first.identity(), second.identity())
               .filter(identity -> identity.curveKey().equals(curveKey))
               .findAny();

@@ -33,9 +33,9 @@ public record KeyLimit(Optional<BucketName> bucket, String prefix, Set<Right> ri
   /// @param rights a list such as `read,write`, or `all`. If all four permissions are given,
   ///   `share` is dropped
   public static Optional<KeyLimit> parse(Optional<String> place, Optional<String> rights) {
-    Set<Right> named = Right.parseAll(rights.orElse("all"));
-    if (named.size() == Right.values().length) {
-      named.remove(Right.SHARE);
+    Set<Right> requested = Right.parseAll(rights.orElse("all"));
+    if (requested.size() == Right.values().length) {
+      requested.remove(Right.SHARE);
     }
     Optional<String[]> parts = place.map(it -> it.replaceFirst("^(mr|s3)://", "").split("/", 2));
     return place
@@ -44,7 +44,7 @@ public record KeyLimit(Optional<BucketName> bucket, String prefix, Set<Right> ri
             new KeyLimit(
                 parts.map(it -> new BucketName(it[0])),
                 parts.map(it -> it.length > 1 ? it[1] : "").orElse(""),
-                named));
+                requested));
   }
 
   /// Whether the restriction permits access to any part of this bucket.

@@ -23,16 +23,16 @@ public enum Right {
   public static Set<Right> parseAll(String words) {
     Set<Right> rights = EnumSet.noneOf(Right.class);
     for (String word : words.toUpperCase(Locale.ROOT).split(",", -1)) {
-      List<Right> named =
+      List<Right> matching =
           Stream.of(values())
               .filter(right -> word.strip().equals("ALL") || word.strip().equals(right.name()))
               .toList();
-      if (named.isEmpty()) {
+      if (matching.isEmpty()) {
         throw MillraceException.invalid(
             "permissions '%s': unknown: use one or more of read,write,delete,share, or all"
                 .formatted(Text.printable(words)));
       }
-      rights.addAll(named);
+      rights.addAll(matching);
     }
     return rights;
   }

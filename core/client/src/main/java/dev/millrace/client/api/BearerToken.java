@@ -78,9 +78,9 @@ public final class BearerToken {
   ///
   /// @throws MillraceException as [#read] does, or IO_ERROR
   public static BearerToken readOrCreate(Path file) {
-    Optional<BearerToken> there = readIfThere(file);
-    if (there.isPresent()) {
-      return there.get();
+    Optional<BearerToken> existing = readIfThere(file);
+    if (existing.isPresent()) {
+      return existing.get();
     }
     BearerToken token = random();
     token.write(file);

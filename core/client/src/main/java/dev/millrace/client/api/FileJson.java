@@ -47,7 +47,7 @@ public final class FileJson {
     return switch (word) {
       case "file" -> FileAttributes.Kind.FILE;
       case "link" -> FileAttributes.Kind.LINK;
-      default -> throw wrong("kind", word, "give file or link");
+      default -> throw invalidValue("kind", word, "give file or link");
     };
   }
 
@@ -55,11 +55,11 @@ public final class FileJson {
     try {
       return Instant.parse(text);
     } catch (DateTimeException e) {
-      throw wrong("time", text, "use a value such as 2026-11-21T04:07:19.25Z");
+      throw invalidValue("time", text, "use a value such as 2026-11-21T04:07:19.25Z");
     }
   }
 
-  private static MillraceException wrong(String what, String value, String remedy) {
+  private static MillraceException invalidValue(String what, String value, String remedy) {
     return MillraceException.invalid(
         what + " '" + Text.printable(value) + "': can't be read: " + remedy);
   }

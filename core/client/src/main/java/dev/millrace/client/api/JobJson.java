@@ -35,15 +35,15 @@ import java.util.Set;
 public final class JobJson {
   /// Marks a request whose program uses features that release 0.1 lacks. That release would ignore
   /// unknown fields inside the program, but it rejects this top-level field and prints its name.
-  private static final String NEEDS_02 = "needsRelease0.2";
+  private static final String NEEDS_RELEASE_02 = "needsRelease0.2";
 
   /// Marks a request whose program release 0.2 would misread, so that it refuses the request.
-  private static final String NEEDS_03 = "needsRelease0.3";
+  private static final String NEEDS_RELEASE_03 = "needsRelease0.3";
 
-  private static final String NEEDS_04 = "needsRelease0.4";
-  private static final String NEEDS_05 = "needsRelease0.5";
-  private static final String NEEDS_06 = "needsRelease0.6";
-  private static final String NEEDS_07 = "needsRelease0.7";
+  private static final String NEEDS_RELEASE_04 = "needsRelease0.4";
+  private static final String NEEDS_RELEASE_05 = "needsRelease0.5";
+  private static final String NEEDS_RELEASE_06 = "needsRelease0.6";
+  private static final String NEEDS_RELEASE_07 = "needsRelease0.7";
 
   private static final Set<String> REQUEST_FIELDS =
       Set.of(
@@ -57,13 +57,13 @@ public final class JobJson {
           "prefixes",
           "prune",
           "owner",
-          NEEDS_02,
+          NEEDS_RELEASE_02,
           "rows",
-          NEEDS_03,
-          NEEDS_04,
-          NEEDS_05,
-          NEEDS_06,
-          NEEDS_07);
+          NEEDS_RELEASE_03,
+          NEEDS_RELEASE_04,
+          NEEDS_RELEASE_05,
+          NEEDS_RELEASE_06,
+          NEEDS_RELEASE_07);
 
   private static final Set<String> SELECTION_FIELDS =
       Set.of("name", "wildcards", "include", "exclude");
@@ -75,22 +75,22 @@ public final class JobJson {
     // Automatic splitting alone doesn't need a newer release. A command without --split must still
     // run on release 0.1, which splits its input by lines and shows that in the job's progress.
     if (request.program().withoutAutoCut().extended()) {
-      json.with(NEEDS_02, true);
+      json.with(NEEDS_RELEASE_02, true);
     }
     if (request.program().settings().needsRelease03()) {
-      json.with(NEEDS_03, true);
+      json.with(NEEDS_RELEASE_03, true);
     }
     if (request.program().settings().needsRelease04()) {
-      json.with(NEEDS_04, true);
+      json.with(NEEDS_RELEASE_04, true);
     }
     if (request.program().settings().needsRelease05()) {
-      json.with(NEEDS_05, true);
+      json.with(NEEDS_RELEASE_05, true);
     }
     if (request.program().settings().needsRelease06()) {
-      json.with(NEEDS_06, true);
+      json.with(NEEDS_RELEASE_06, true);
     }
     if (request.options().protectsFiles() || request.program().isStep()) {
-      json.with(NEEDS_07, true);
+      json.with(NEEDS_RELEASE_07, true);
     }
     if (request.orphans().prune()) {
       json.with("prune", true);
@@ -169,8 +169,8 @@ public final class JobJson {
   /// Returns a new object that contains the owner, if there is one. Older nodes reject the field.
   private static JsonObject withOwner(Optional<JobOwner> owner) {
     JsonObject json = new JsonObject();
-    owner.ifPresent(known ->
-        json.with("owner", new JsonObject().with("id", known.id()).with("name", known.name())));
+    owner.ifPresent(
+        it -> json.with("owner", new JsonObject().with("id", it.id()).with("name", it.name())));
     return json;
   }
 
@@ -359,7 +359,7 @@ public final class JobJson {
     return new JobInfo(
         json.parsed("id", JobId::parse),
         spec,
-        json.parsed("state", name -> named("job state", name, JobState.values())),
+        json.parsed("state", name -> parseEnum("job state", name, JobState.values())),
         json.number("createdMillis"),
         json.number("endedMillis"),
         json.optionalParsed("output", VersionId::parse),
@@ -383,7 +383,7 @@ public final class JobJson {
   }
 
   /// Parses the name of an enum constant that a node has sent.
-  static <E extends Enum<E>> E named(String what, String name, E[] constants) {
+  static <E extends Enum<E>> E parseEnum(String what, String name, E[] constants) {
     for (E constant : constants) {
       if (constant.name().equals(name)) {
         return constant;

@@ -57,14 +57,14 @@ public final class JsonObject {
   /// Parses one object from an untrusted sender, with a memory limit. The limit matters because
   /// `{}` is two bytes of JSON, but about a hundred times that on the heap.
   ///
-  /// @param mostHeapBytes the approximate maximum heap size of the parsed object
+  /// @param maxHeapBytes the approximate maximum heap size of the parsed object
   /// @throws MillraceException INVALID_ARGUMENT or TOO_LARGE
-  public static JsonObject parse(byte[] json, long mostHeapBytes) {
+  public static JsonObject parse(byte[] json, long maxHeapBytes) {
     try (JsonParser parser = FACTORY.createParser(json)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         throw malformed("not a JSON object", null);
       }
-      JsonObject object = readObject(parser, new Room(mostHeapBytes));
+      JsonObject object = readObject(parser, new Room(maxHeapBytes));
       if (parser.nextToken() != null) {
         throw malformed("more than one value", null);
       }

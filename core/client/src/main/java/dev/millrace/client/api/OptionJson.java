@@ -49,14 +49,14 @@ final class OptionJson {
         json.text("letter"),
         json.text("called"),
         value(json),
-        json.parsed("use", use -> ProgramJson.parse(Use.values(), "use of an option", use)),
+        json.parsed("use", use -> ProgramJson.parseEnum(Use.values(), "use of an option", use)),
         json.text("default"),
         json.text("description"));
   }
 
   private static Value value(JsonObject json) {
     return switch (json.parsed(
-        "type", type -> ProgramJson.parse(Type.values(), "type of option", type))) {
+        "type", type -> ProgramJson.parseEnum(Type.values(), "type of option", type))) {
       case FLAG -> new Value.Flag();
       case NUMBER -> new Value.Range(json.integer("least"), json.integer("most"));
       case CHOICE -> new Value.Choice(json.texts("choices"));

@@ -193,7 +193,7 @@ final class ProgramJson {
   private static Cut cut(JsonObject json) {
     String field = json.has("format") ? "format" : "unit";
     return new Cut(
-        json.parsed(field, text -> parse(Cut.Unit.values(), "way to cut", text)),
+        json.parsed(field, text -> parseEnum(Cut.Unit.values(), "way to cut", text)),
         json.has("headerLines") ? json.integer("headerLines") : 0,
         json.optionalText("recordEnd").orElse(""),
         json.optionalText("recordStart").orElse(""),
@@ -241,17 +241,17 @@ final class ProgramJson {
         json.has("unsandboxed") && json.flag("unsandboxed"),
         json.has("priority") ? json.parsed("priority", Priority::parse) : Priority.NORMAL,
         json.optionalText("volunteers")
-            .map(text -> parse(VolunteerUse.values(), "use of volunteers", text))
+            .map(text -> parseEnum(VolunteerUse.values(), "use of volunteers", text))
             .orElse(VolunteerUse.NONE),
         json.optionalText("sandboxLevel")
             .map(text ->
                 new JobSandbox(
-                    parse(SandboxLevel.values(), "sandbox level", text),
+                    parseEnum(SandboxLevel.values(), "sandbox level", text),
                     json.has("trusted") && json.flag("trusted"))),
         json.optionalText("overwrite")
             .map(text ->
                 new Overwrite(
-                    parse(Overwrite.Mode.values(), "overwrite mode", text),
+                    parseEnum(Overwrite.Mode.values(), "overwrite mode", text),
                     json.optionalNumber("cutoff"),
                     json.optionalParsed("rerunOf", JobId::parse))));
   }
@@ -315,13 +315,13 @@ final class ProgramJson {
         json.parsed("node", text -> new NodeId(Id128.parse(text))),
         json.number("inputOffset"),
         json.number("inputBytes"),
-        json.parsed("kind", text -> parse(FailureKind.values(), "kind of failure", text)),
+        json.parsed("kind", text -> parseEnum(FailureKind.values(), "kind of failure", text)),
         json.text("message"),
         json.text("log"),
         errorInfo(json));
   }
 
-  static <E extends Enum<E>> E parse(E[] values, String what, String text) {
+  static <E extends Enum<E>> E parseEnum(E[] values, String what, String text) {
     for (E value : values) {
       if (value.name().equals(text.toUpperCase(Locale.ROOT))) {
         return value;

@@ -87,8 +87,8 @@ public final class WorkJson {
         json.flag("local"),
         json.number("startedMillis"),
         json.number("elapsedMillis"),
-        JobJson.named("cause", json.text("cause"), TaskAttempt.Cause.values()),
-        JobJson.named("outcome", json.text("outcome"), TaskAttempt.Outcome.values()),
+        JobJson.parseEnum("cause", json.text("cause"), TaskAttempt.Cause.values()),
+        JobJson.parseEnum("outcome", json.text("outcome"), TaskAttempt.Outcome.values()),
         json.text("detail"));
   }
 

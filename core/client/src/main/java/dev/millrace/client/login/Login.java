@@ -25,7 +25,7 @@ public record Login(URI server, String user, BearerToken token) {
   /// The name of the file.
   public static final String FILE = "login";
 
-  private static final int USUAL_PORT = 9001;
+  private static final int DEFAULT_PORT = 9001;
 
   /// Parses and normalises a server address that a user typed. The result always has a port, and
   /// uses `http` only for loopback. If there is no scheme, the port defaults to the API's. A path
@@ -37,7 +37,8 @@ public record Login(URI server, String user, BearerToken token) {
     String typed = parts[0].toLowerCase(Locale.ROOT);
     String path = parts.length > 1 ? parts[1] : "";
     String authority = typed.replaceFirst("^https?://", "");
-    String port = authority.matches(".*:\\d+") || !authority.equals(typed) ? "" : ":" + USUAL_PORT;
+    String port =
+        authority.matches(".*:\\d+") || !authority.equals(typed) ? "" : ":" + DEFAULT_PORT;
     // Keep the typed scheme only for a loopback address, and use HTTPS otherwise. The error message
     // doesn't repeat the address, which may contain a password.
     Url url =

@@ -72,7 +72,9 @@ final class LoginGateways implements GatewaySource {
   @Override
   public synchronized List<Gateway> gateways() {
     List<URI> all =
-        Stream.concat(Stream.of(login.server()), listed().keySet().stream()).distinct().toList();
+        Stream.concat(Stream.of(login.server()), listedFingerprints().keySet().stream())
+            .distinct()
+            .toList();
     String preferred = entries.getOrDefault(PREFERRED, "");
     return Stream.concat(all.stream().filter(it -> it.toString().equals(preferred)), all.stream())
         .distinct()
@@ -83,12 +85,13 @@ final class LoginGateways implements GatewaySource {
 
   @Override
   public synchronized boolean canFailOver() {
-    return listed().keySet().stream().anyMatch(address -> !address.equals(login.server()));
+    return listedFingerprints().keySet().stream()
+        .anyMatch(address -> !address.equals(login.server()));
   }
 
   /// Returns the fingerprints by address. A damaged line is ignored until the next update.
   @GuardedBy("this")
-  private Map<URI, String> listed() {
+  private Map<URI, String> listedFingerprints() {
     Map<URI, String> listed = new LinkedHashMap<>();
     entries.forEach((name, fingerprint) -> {
       if (name.startsWith("https://")) {
@@ -111,7 +114,7 @@ final class LoginGateways implements GatewaySource {
   /// has left the cluster.
   private synchronized void verify(URI address, ServerTrust.PresentedChain presented) {
     Fingerprint fingerprint = presented.fingerprint();
-    if (listed().containsValue(fingerprint.text())) {
+    if (listedFingerprints().containsValue(fingerprint.text())) {
       return;
     }
     boolean isNamedServer = address.equals(login.server());
@@ -187,7 +190,7 @@ final class LoginGateways implements GatewaySource {
   @GuardedBy("this")
   private void updateNamedServerTrust(Map<URI, String> current) {
     String accepted = knownServers.find(login.server()).map(Fingerprint::text).orElse("");
-    if (listed().containsValue(accepted) && !current.containsValue(accepted)) {
+    if (listedFingerprints().containsValue(accepted) && !current.containsValue(accepted)) {
       entries.put(REMOVED, accepted);
     }
     String replacement = current.get(login.server());

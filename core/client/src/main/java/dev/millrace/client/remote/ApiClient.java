@@ -58,7 +58,7 @@ final class ApiClient implements NodeDispatcher {
         "Host: "
             + address
             + "\r\n"
-            + token.map(own -> "Authorization: " + own.authorization() + "\r\n").orElse("");
+            + token.map(bearer -> "Authorization: " + bearer.authorization() + "\r\n").orElse("");
   }
 
   static ConnectionPool connections(URI node, Optional<Path> socket, TlsChoice tls) {
@@ -75,7 +75,7 @@ final class ApiClient implements NodeDispatcher {
   }
 
   /// Starts a watchdog that aborts calls if the node stops responding.
-  ApiClient watched(BooleanSupplier canFailOver) {
+  ApiClient withStallWatchdog(BooleanSupplier canFailOver) {
     Thread.ofVirtual()
         .name("watch-" + address)
         .start(
@@ -171,7 +171,7 @@ final class ApiClient implements NodeDispatcher {
 
   /// Requests an object's content. A node on this machine can write the content directly into a
   /// local file, instead of sending it. Unless such a node rejects the request, it first only
-  /// describes the version, and waits for [Reply#name] to supply the file.
+  /// describes the version, and waits for [Reply#sendTargetFile] to supply the file.
   ///
   /// @param shared false to have the content sent immediately, even by a node on this machine
   Reply download(Call call, boolean shared) {
@@ -206,7 +206,7 @@ final class ApiClient implements NodeDispatcher {
   /// Sends an upload request that passes a local file by path to a node on this machine, and leaves
   /// the request body open. Returns empty if the node isn't local or rejects the request. The
   /// caller must then send the content normally, which also reports any real error.
-  Optional<Reply> share(Call call) {
+  Optional<Reply> uploadByPath(Call call) {
     if (!connections.maybeLocal()) {
       return Optional.empty();
     }
@@ -246,7 +246,7 @@ final class ApiClient implements NodeDispatcher {
       this.requestBodyOpen = call.headers().containsKey(ApiNames.SHARED_FILE);
       boolean received = false;
       try {
-        connection.send(call.under(basePath), commonHeaders, body, length);
+        connection.send(call.withBasePath(basePath), commonHeaders, body, length);
         response = receive();
         received = true;
       } finally {
@@ -278,14 +278,15 @@ final class ApiClient implements NodeDispatcher {
       return response;
     }
 
-    /// Whether the node has only described the version so far, and is waiting for [#name].
-    boolean waits() {
+    /// Whether the node has only described the version so far, and is waiting for
+    /// [#sendTargetFile].
+    boolean awaitsTargetFile() {
       return requestBodyOpen;
     }
 
     /// Tells the node which file it may write the content to. If there is no file, or the node
     /// can't write to it, the node sends the content over the connection.
-    void name(Optional<SharedFile> file) throws IOException {
+    void sendTargetFile(Optional<SharedFile> file) throws IOException {
       if (file.isPresent()) {
         byte[] field = file.get().field().getBytes(US_ASCII);
         connection.sendChunk(ByteBuffer.wrap(field));
@@ -317,7 +318,9 @@ final class ApiClient implements NodeDispatcher {
     boolean reusable = false;
     try {
       connection.send(
-          call.under(basePath).with("Transfer-Encoding", "chunked").with("Expect", "100-continue"),
+          call.withBasePath(basePath)
+              .with("Transfer-Encoding", "chunked")
+              .with("Expect", "100-continue"),
           commonHeaders,
           NO_BODY,
           0);
@@ -380,12 +383,12 @@ final class ApiClient implements NodeDispatcher {
     try {
       return connections.connect();
     } catch (IOException e) {
-      throw unreached(address, e);
+      throw connectFailure(address, e);
     }
   }
 
   /// Returns the exception for a failed connection attempt.
-  static MillraceException unreached(String address, IOException e) {
+  static MillraceException connectFailure(String address, IOException e) {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
       if (cause instanceof MillraceException refusal) {
         // Mark the failure as `NotConnected`. Nothing was sent to a server whose certificate was
@@ -397,7 +400,7 @@ final class ApiClient implements NodeDispatcher {
       }
     }
     String why =
-        respondedInClear(e)
+        respondedWithoutTls(e)
             ? "it does not support HTTPS: check the address, or upgrade the node (see docs/https.md)"
             : "cannot be reached: %s: start it with 'millrace up', or check the address"
                 .formatted(e instanceof UnknownHostException ? "no such host" : reason(e));
@@ -406,7 +409,7 @@ final class ApiClient implements NodeDispatcher {
   }
 
   /// Whether a server responded to the TLS handshake with something other than TLS.
-  static boolean respondedInClear(IOException e) {
+  static boolean respondedWithoutTls(IOException e) {
     return e instanceof SSLException
         // house: the JDK has no type for this, and does not translate it
         && String.valueOf(e.getMessage()).contains("unrecognized SSL message");

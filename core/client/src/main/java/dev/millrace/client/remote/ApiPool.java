@@ -30,11 +30,11 @@ final class ApiPool implements AutoCloseable {
     if (closed) {
       throw new MillraceException(ErrorCode.INTERRUPTED, "client: it was closed: open another one");
     }
-    return apis.computeIfAbsent(name, _ -> factory.get().watched(canFailOver));
+    return apis.computeIfAbsent(name, _ -> factory.get().withStallWatchdog(canFailOver));
   }
 
   /// Aborts any calls in progress to one node.
-  synchronized void breakOff(String name) {
+  synchronized void abortCalls(String name) {
     Optional.ofNullable(apis.get(name)).ifPresent(ApiClient::abortCalls);
   }
 

@@ -84,7 +84,7 @@ public final class AuthorityTrust implements TlsChoice {
     try {
       authority = fetchProvenAuthority(gateway);
     } catch (SSLException e) {
-      if (file.isEmpty() || !ApiClient.respondedInClear(e)) {
+      if (file.isEmpty() || !ApiClient.respondedWithoutTls(e)) {
         throw e;
       }
       warnings.accept(
@@ -99,12 +99,12 @@ public final class AuthorityTrust implements TlsChoice {
   private X509Certificate fetchProvenAuthority(Endpoint gateway) throws IOException {
     AtomicReference<X509Certificate> last = new AtomicReference<>();
     TlsChoice acceptAnyCertificate =
-        TlsChoice.of(ServerTrust.context(shown -> last.set(shown.chain().getLast())), NAME);
+        TlsChoice.of(ServerTrust.context(presented -> last.set(presented.chain().getLast())), NAME);
     try (ConnectionPool connections =
             new ConnectionPool(
                 gateway.host(), gateway.port(), Optional.empty(), acceptAnyCertificate);
         HttpConnection connection = connections.connect();
-        var _ = connection.limit(RESPONSE_TIMEOUT)) {
+        var _ = connection.startTimeout(RESPONSE_TIMEOUT)) {
       Call call = new Call("GET", ApiNames.AUTHORITY_PROOF, Map.of());
       connection.send(call, "Host: " + gateway + "\r\n", new byte[0], 0);
       HttpReply response = connection.receive(call.method());
@@ -142,8 +142,8 @@ public final class AuthorityTrust implements TlsChoice {
 
   private TlsChoice verifying(Endpoint gateway, X509Certificate authority) {
     Consumer<ServerTrust.PresentedChain> chainCheck =
-        shown ->
-            shown
+        presented ->
+            presented
                 .problemUnder(authority, Clock.system())
                 .ifPresent(problem -> {
                   throw new MillraceException(

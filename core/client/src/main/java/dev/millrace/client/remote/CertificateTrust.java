@@ -35,7 +35,7 @@ public final class CertificateTrust {
       connections.discard(connections.connect());
       return Objects.requireNonNull(seen.get());
     } catch (IOException e) {
-      throw ApiClient.unreached(server.getAuthority(), e);
+      throw ApiClient.connectFailure(server.getAuthority(), e);
     }
   }
 

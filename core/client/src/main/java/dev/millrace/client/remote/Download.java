@@ -89,7 +89,7 @@ final class Download {
   }
 
   /// Informs the sink that the node has written `bytes` more bytes directly into its file.
-  static void tell(FileSink sink, long bytes) {
+  static void reportDirectWrite(FileSink sink, long bytes) {
     try {
       sink.writtenElsewhere(bytes);
     } catch (IOException e) {

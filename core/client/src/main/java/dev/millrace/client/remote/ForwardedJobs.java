@@ -15,7 +15,7 @@ import java.util.function.BiConsumer;
 /// active job scheduler). Every call except `retryFailed` is retried if its response is lost.
 final class ForwardedJobs extends RemoteJobs implements PrimaryJobs {
   private final NodeDispatcher primary;
-  private final RemoteJobs waiting;
+  private final RemoteJobs longPollingJobs;
   private final IdSource ids;
   private final BiConsumer<JobId, OutputStream> results;
 
@@ -28,7 +28,7 @@ final class ForwardedJobs extends RemoteJobs implements PrimaryJobs {
       BiConsumer<JobId, OutputStream> results) {
     super(primary);
     this.primary = primary;
-    this.waiting = new RemoteJobs(withLongTimeout);
+    this.longPollingJobs = new RemoteJobs(withLongTimeout);
     this.ids = ids;
     this.results = results;
   }
@@ -55,7 +55,7 @@ final class ForwardedJobs extends RemoteJobs implements PrimaryJobs {
 
   @Override
   public JobProgress await(JobId id, long revision, Duration atMost) {
-    return waiting.await(id, revision, atMost);
+    return longPollingJobs.await(id, revision, atMost);
   }
 
   @Override

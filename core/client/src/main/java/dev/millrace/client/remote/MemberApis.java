@@ -60,7 +60,7 @@ public final class MemberApis implements AutoCloseable {
 
   /// Aborts the calls in progress to a member, so that they can go to another one.
   public void breakOff(Member member) {
-    pool.breakOff(cacheKey(member));
+    pool.abortCalls(cacheKey(member));
   }
 
   private static String cacheKey(Member member) {

@@ -23,13 +23,13 @@ final class PagedCall {
   static <E> Optional<Page<E>> page(
       NodeDispatcher api, Target target, int limit, String name, Function<JsonObject, E> read) {
     Check.that(limit >= 1 && limit <= Limits.PAGE_ENTRIES, "page of %d entries", limit);
-    return ifKnown(api, target.with("limit", Integer.toString(limit)))
+    return getIfSupported(api, target.with("limit", Integer.toString(limit)))
         .map(json -> new Page<>(json.objects(name, read), json.flag("last")));
   }
 
   /// Sends a request that is known to be valid. Returns empty if the node doesn't recognise its
   /// route or one of its parameters.
-  static Optional<JsonObject> ifKnown(NodeDispatcher api, Target target) {
+  static Optional<JsonObject> getIfSupported(NodeDispatcher api, Target target) {
     return Failures.emptyOn(ErrorCode.INVALID_ARGUMENT, () -> api.json(Call.of("GET", target)));
   }
 }

@@ -72,12 +72,12 @@ final class RemoteFiles implements Files {
 
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
-    PutRequest named =
+    PutRequest withVersionId =
         !api.failsOver() || request.version().isPresent() ? request : request.as(newVersion());
-    RemotePut put = new RemotePut(named, body);
+    RemotePut put = new RemotePut(withVersionId, body);
     // Only a put with a version id is safe to repeat. A put can lack one and still fail over,
     // because the client may learn of a second gateway while it runs.
-    BooleanSupplier repeatable = () -> named.version().isPresent() && put.rewind();
+    BooleanSupplier repeatable = () -> withVersionId.version().isPresent() && put.rewind();
     try {
       return api.attempt(repeatable, put::run);
     } catch (MillraceException e) {

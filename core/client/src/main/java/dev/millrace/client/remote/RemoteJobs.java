@@ -94,7 +94,7 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
             .with("log", Integer.toString(logs.maxBytes()))
             .withOptional("after", TaskJson.after(logs))
             .withOptional("stdout", logs.stdout() ? Optional.of(true) : Optional.empty());
-    return PagedCall.ifKnown(api, target)
+    return PagedCall.getIfSupported(api, target)
         .map(TaskJson::tasks)
         .orElseGet(() -> Jobs.super.running(id, logs));
   }
@@ -115,7 +115,7 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
     if (firstInput == 0) {
       return explain(id, maxInputs);
     }
-    return PagedCall.ifKnown(
+    return PagedCall.getIfSupported(
             api, provenance(id, maxInputs).with("from", Integer.toString(firstInput)))
         .map(ExplanationJson::explanation)
         .orElseGet(() -> Jobs.super.explain(id, firstInput, maxInputs));
@@ -149,7 +149,7 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
 
   @Override
   public JobCounts count(Optional<String> owner) {
-    return PagedCall.ifKnown(api, jobs().segment("counts").withOptional("owner", owner))
+    return PagedCall.getIfSupported(api, jobs().segment("counts").withOptional("owner", owner))
         .map(JobJson::counts)
         .orElseGet(() -> Jobs.super.count(owner));
   }
@@ -192,10 +192,11 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
 
   /// Truncates an overlong name. The node still reports that there is no such program.
   private static String shortened(String name) {
-    int most = NAME_CHARS;
-    return name.length() <= most
+    int maxChars = NAME_CHARS;
+    return name.length() <= maxChars
         ? name
-        : name.substring(0, Character.isHighSurrogate(name.charAt(most - 1)) ? most - 1 : most);
+        : name.substring(
+            0, Character.isHighSurrogate(name.charAt(maxChars - 1)) ? maxChars - 1 : maxChars);
   }
 
   private static Target jobs() {

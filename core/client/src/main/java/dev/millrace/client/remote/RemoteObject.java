@@ -117,8 +117,8 @@ final class RemoteObject implements OpenObject {
   @Override
   public void writeTo(OutputStream sink) {
     try {
-      if (reply.waits()) {
-        reply.name(sharedFileOf(sink));
+      if (reply.awaitsTargetFile()) {
+        reply.sendTargetFile(sharedFileOf(sink));
       }
       if (ApiNames.LINES.equals(reply.response().headers().get("content-type"))) {
         forwardProgress((FileSink) sink, new TransferLines(reply.response().body()));
@@ -145,10 +145,10 @@ final class RemoteObject implements OpenObject {
   private void forwardProgress(FileSink sink, TransferLines lines) throws IOException {
     while (true) {
       switch (lines.next()) {
-        case TransferLine.Moved moved -> Download.tell(sink, moved.bytes());
+        case TransferLine.Moved moved -> Download.reportDirectWrite(sink, moved.bytes());
         case TransferLine.Done _ -> {
           lines.requireEnd();
-          Download.tell(sink, part.length());
+          Download.reportDirectWrite(sink, part.length());
           return;
         }
         case TransferLine.Unwritable unwritable -> {

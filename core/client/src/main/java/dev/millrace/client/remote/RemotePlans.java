@@ -42,7 +42,7 @@ final class RemotePlans implements Plans {
   public Plans.WritePlan write(PutRequest request) {
     Call call = RemotePut.call(request, plan(ObjectRef.current(request.bucket(), request.key())));
     return PlanJson.writePlan(
-        api.idempotent(RemotePut.with(call, request.file()), new JsonObject()));
+        api.idempotent(RemotePut.withFileAttributes(call, request.file()), new JsonObject()));
   }
 
   private static Target plan(ObjectRef ref) {

@@ -77,11 +77,13 @@ final class RemotePut {
     Target target =
         RemoteFiles.object("objects", ObjectRef.current(request.bucket(), request.key()));
     Call call = call(request, target).with("Content-Type", "application/octet-stream");
-    Call asked = with(call, request.file());
+    Call callWithAttributes = withFileAttributes(call, request.file());
     if (body instanceof FileBody file && request.expectedBytes().orElse(0L) >= SHARED_BYTES) {
       Optional<ApiClient.Reply> shared =
           SharedFile.at(file.path())
-              .flatMap(named -> api.share(asked.with(ApiNames.SHARED_FILE, named.field())));
+              .flatMap(sharedFile ->
+                  api.uploadByPath(
+                      callWithAttributes.with(ApiNames.SHARED_FILE, sharedFile.field())));
       if (shared.isPresent()) {
         return follow(api, file, shared.get());
       }
@@ -89,7 +91,7 @@ final class RemotePut {
     if (firstBlockBytes < 0) {
       firstBlockBytes = fill();
     }
-    call = with(call, attributesWithSparseness());
+    call = withFileAttributes(call, attributesWithSparseness());
     if (firstBlockBytes < block.length) {
       JsonObject response = api.json(call, block, firstBlockBytes);
       request.progress().accept(firstBlockBytes);
@@ -111,7 +113,7 @@ final class RemotePut {
     return file.withSparse(mayHaveHoles && SparseFiles.hasHoles(local.path()));
   }
 
-  static Call with(Call call, FileAttributes file) {
+  static Call withFileAttributes(Call call, FileAttributes file) {
     return file.equals(FileAttributes.NONE)
         ? call
         : call.with(ApiNames.FILE_ATTRIBUTES, ObjectHeaders.file(file));

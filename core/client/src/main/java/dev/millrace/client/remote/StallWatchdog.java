@@ -48,7 +48,7 @@ final class StallWatchdog {
       Clock clock) {
     this.canFailOver = canFailOver;
     this.clock = clock.paced();
-    this.probe = PROBE.under(basePath);
+    this.probe = PROBE.withBasePath(basePath);
     this.connections = connections;
     this.headers = headers;
   }
@@ -56,13 +56,14 @@ final class StallWatchdog {
   /// Watches the node until the connection pool is closed.
   void run() {
     try {
-      int pending = 0;
+      int failedProbes = 0;
       while (!connections.closed()) {
         Waits.pause("client", PAUSE);
-        pending = connections.inUse() && probeTimesOut() ? pending + 1 : 0;
-        if (pending >= failedProbesBeforeAbort() && !connections.movedWithin(IDLE_TIMEOUT)) {
+        failedProbes = connections.inUse() && probeTimesOut() ? failedProbes + 1 : 0;
+        if (failedProbes >= failedProbesBeforeAbort()
+            && !connections.transferredWithin(IDLE_TIMEOUT)) {
           connections.breakAll();
-          pending = 0;
+          failedProbes = 0;
         }
       }
     } catch (MillraceException _) {
@@ -74,7 +75,7 @@ final class StallWatchdog {
     if (!canFailOver.getAsBoolean()) {
       return PROBES_WITHOUT_FAILOVER;
     }
-    return connections.transfers() ? PROBES_IN_A_TRANSFER : 1;
+    return connections.hasLargeTransfer() ? PROBES_IN_A_TRANSFER : 1;
   }
 
   private boolean probeTimesOut() {
@@ -90,7 +91,7 @@ final class StallWatchdog {
 
   private boolean probeTimesOut(HttpConnection connection) {
     long sentNanos = clock.nanoTime();
-    ConnectionTimeout limit = connection.limit(() -> untilNextCheck(sentNanos));
+    ConnectionTimeout limit = connection.startTimeout(() -> untilNextCheck(sentNanos));
     boolean reusable;
     try (limit) {
       connection.send(probe, headers, new byte[0], 0);

@@ -8,12 +8,12 @@ import java.util.regex.Pattern;
 /// Parses the `Range` header (RFC 9110 section 14.2). Only a single byte range is supported.
 /// Anything else is ignored, as the RFC allows, and the whole object is sent.
 public final class RangeHeader {
-  private static final Pattern ONE = Pattern.compile("bytes=(\\d{0,18})-(\\d{0,18})");
+  private static final Pattern SINGLE_RANGE = Pattern.compile("bytes=(\\d{0,18})-(\\d{0,18})");
 
   private RangeHeader() {}
 
   public static Optional<ByteRange> parse(String value) {
-    Matcher matcher = ONE.matcher(value.strip());
+    Matcher matcher = SINGLE_RANGE.matcher(value.strip());
     if (!matcher.matches()) {
       return Optional.empty();
     }

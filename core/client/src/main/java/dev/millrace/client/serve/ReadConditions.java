@@ -31,7 +31,7 @@ record ReadConditions(
   }
 
   /// Whether a precondition fails, so that the response is 412.
-  boolean failed(ObjectInfo version) {
+  boolean preconditionFails(ObjectInfo version) {
     return match
         .map(tags -> !matchesEtag(tags, version, false))
         .or(() -> unmodifiedSince.flatMap(date -> modifiedAfter(date, version)))

@@ -98,7 +98,7 @@ public final class VersionResponse {
   public void send(Opener opener) {
     try (OpenObject object = opener.open(this::choose)) {
       ObjectInfo version = object.info();
-      if (conditions.failed(version)) {
+      if (conditions.preconditionFails(version)) {
         throw new MillraceException(
             ErrorCode.PRECONDITION_FAILED,
             "%s: it has changed, and its etag is %s: read it again from its beginning"

@@ -12,7 +12,7 @@ public record Call(String method, String target, Map<String, String> headers) {
     requireWord("target", target, " \t");
     for (Map.Entry<String, String> header : headers.entrySet()) {
       requireWord("header name", header.getKey(), " \t:");
-      if (hasControlOr("", header.getValue())) {
+      if (hasControlOrSeparator("", header.getValue())) {
         // The value may be a secret, so the message leaves it out.
         throw MillraceException.invalid(
             "HTTP header %s: its value contains a line break or another control character: remove it"
@@ -22,14 +22,14 @@ public record Call(String method, String target, Map<String, String> headers) {
   }
 
   private static void requireWord(String what, String text, String separators) {
-    if (text.isEmpty() || hasControlOr(separators, text)) {
+    if (text.isEmpty() || hasControlOrSeparator(separators, text)) {
       throw MillraceException.invalid(
           "HTTP %s: it is empty, or contains a separator or a control character: remove or encode that character"
               .formatted(what));
     }
   }
 
-  private static boolean hasControlOr(String separators, String text) {
+  private static boolean hasControlOrSeparator(String separators, String text) {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if ((c < ' ' && c != '\t') || separators.indexOf(c) >= 0) {
@@ -51,7 +51,7 @@ public record Call(String method, String target, Map<String, String> headers) {
 
   /// Returns this request with `basePath` in front of its target, for a server that a reverse proxy
   /// exposes under that path.
-  public Call under(String basePath) {
+  public Call withBasePath(String basePath) {
     return new Call(method, basePath + target, headers);
   }
 

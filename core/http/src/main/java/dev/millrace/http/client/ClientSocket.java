@@ -57,9 +57,9 @@ public final class ClientSocket implements WebSocket.Listener, TextSocket {
             Optional.of(ServerTrust.pinned(address.fingerprint(), hasStandardHost)));
     String server = address.url().getAuthority() + externalClient.proxyDescription();
     try {
-      url = hasStandardHost ? url : url.byAddress();
+      url = hasStandardHost ? url : url.withResolvedAddress();
     } catch (UnknownHostException e) {
-      return CompletableFuture.failedFuture(refusal(server, e));
+      return CompletableFuture.failedFuture(connectError(server, e));
     }
     HttpClient client = externalClient.forWebSocket();
     var clientSocket = new ClientSocket(client, limitChars, listener);
@@ -71,14 +71,14 @@ public final class ClientSocket implements WebSocket.Listener, TextSocket {
         .handle((opened, failure) -> {
           if (failure != null) {
             client.shutdownNow();
-            throw refusal(server, failure);
+            throw connectError(server, failure);
           }
           clientSocket.socket = opened;
           return clientSocket;
         });
   }
 
-  private static MillraceException refusal(String server, Throwable failure) {
+  private static MillraceException connectError(String server, Throwable failure) {
     String what = "gateway " + server + ": ";
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof CertificateException) {
@@ -140,8 +140,8 @@ public final class ClientSocket implements WebSocket.Listener, TextSocket {
   }
 
   @Override
-  public CompletableFuture<?> send(String whole) {
-    return Objects.requireNonNull(socket).sendText(whole, true);
+  public CompletableFuture<?> send(String text) {
+    return Objects.requireNonNull(socket).sendText(text, true);
   }
 
   @Override

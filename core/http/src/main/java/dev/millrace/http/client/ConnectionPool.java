@@ -52,7 +52,7 @@ public final class ConnectionPool implements AutoCloseable {
   private final ArrayDeque<Idle> idle = new ArrayDeque<>();
 
   @GuardedBy("this")
-  private final Set<HttpConnection> lent = new HashSet<>();
+  private final Set<HttpConnection> borrowed = new HashSet<>();
 
   @GuardedBy("this")
   private boolean closed;
@@ -99,7 +99,7 @@ public final class ConnectionPool implements AutoCloseable {
       newest.connection.close();
       return null;
     }
-    lent.add(newest.connection);
+    borrowed.add(newest.connection);
     return newest.connection;
   }
 
@@ -118,10 +118,10 @@ public final class ConnectionPool implements AutoCloseable {
       }
     }
     Duration longest = Clock.system().stretch(CONNECT_TIMEOUT);
-    HttpConnection connection = reach(timeout.compareTo(longest) < 0 ? timeout : longest);
+    HttpConnection connection = openConnection(timeout.compareTo(longest) < 0 ? timeout : longest);
     synchronized (this) {
       if (!closed) {
-        lent.add(connection);
+        borrowed.add(connection);
         return connection;
       }
     }
@@ -134,7 +134,7 @@ public final class ConnectionPool implements AutoCloseable {
     return socket.isPresent() && Files.exists(socket.get());
   }
 
-  private HttpConnection reach(Duration timeout) throws IOException {
+  private HttpConnection openConnection(Duration timeout) throws IOException {
     if (socket.isPresent() && maybeLocal()) {
       try {
         return new HttpConnection(PlainTransport.connect(socket.get()), true);
@@ -154,7 +154,7 @@ public final class ConnectionPool implements AutoCloseable {
   }
 
   public synchronized void giveBack(HttpConnection connection) {
-    lent.remove(connection);
+    borrowed.remove(connection);
     if (closed) {
       connection.close();
       return;
@@ -167,23 +167,23 @@ public final class ConnectionPool implements AutoCloseable {
   }
 
   public synchronized void discard(HttpConnection connection) {
-    lent.remove(connection);
+    borrowed.remove(connection);
     connection.close();
   }
 
   /// Whether a call is under way.
   public synchronized boolean inUse() {
-    return !lent.isEmpty();
+    return !borrowed.isEmpty();
   }
 
   /// Whether a call with a large body is under way.
-  public synchronized boolean transfers() {
-    return lent.stream().anyMatch(HttpConnection::transfers);
+  public synchronized boolean hasLargeTransfer() {
+    return borrowed.stream().anyMatch(HttpConnection::hasLargeTransfer);
   }
 
   /// Whether a call has sent or received bytes of a large body within this time.
-  public synchronized boolean movedWithin(Duration time) {
-    return lent.stream().anyMatch(connection -> connection.movedWithin(time));
+  public synchronized boolean transferredWithin(Duration time) {
+    return borrowed.stream().anyMatch(connection -> connection.transferredWithin(time));
   }
 
   /// Ends all connections. Running calls fail, and later ones connect again.
@@ -191,7 +191,7 @@ public final class ConnectionPool implements AutoCloseable {
     noConnectUntilNanos = Clock.system().nanoTime() + RECONNECT_PAUSE_NANOS;
     idle.forEach(entry -> entry.connection.close());
     idle.clear();
-    lent.forEach(HttpConnection::close);
+    borrowed.forEach(HttpConnection::close);
   }
 
   public synchronized boolean closed() {

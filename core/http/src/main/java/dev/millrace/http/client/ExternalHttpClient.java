@@ -38,7 +38,7 @@ public final class ExternalHttpClient {
 
   /// A host name verifier for names that contain `_`, which the JDK never matches with a
   /// certificate. The JDK still verifies the chain.
-  private static final HostnameVerifier SAME_NAME = ExternalHttpClient::certifies;
+  private static final HostnameVerifier SAME_NAME = ExternalHttpClient::certificateListsHost;
 
   /// The type of a DNS name among the alternative names of a certificate (RFC 5280).
   private static final Integer DNS_NAME = 2;
@@ -129,7 +129,7 @@ public final class ExternalHttpClient {
     }
   }
 
-  private static boolean certifies(String host, SSLSession session) {
+  private static boolean certificateListsHost(String host, SSLSession session) {
     try {
       var names = ((X509Certificate) session.getPeerCertificates()[0]).getSubjectAlternativeNames();
       return names != null

@@ -49,12 +49,12 @@ public final class HttpConnection implements AutoCloseable {
   }
 
   /// Closes the connection if it is still in use after `atMost`.
-  public ConnectionTimeout limit(Duration atMost) {
+  public ConnectionTimeout startTimeout(Duration atMost) {
     return ConnectionTimeout.start(atMost, transport::close);
   }
 
   /// Closes the connection as soon as `left`, which supplies the remaining time, reports none.
-  public ConnectionTimeout limit(Supplier<Duration> left) {
+  public ConnectionTimeout startTimeout(Supplier<Duration> left) {
     return ConnectionTimeout.start(left, transport::close);
   }
 
@@ -91,7 +91,7 @@ public final class HttpConnection implements AutoCloseable {
         ByteBuffer.wrap((Integer.toHexString(data.remaining()) + "\r\n").getBytes(ISO_8859_1)),
         data,
         ByteBuffer.wrap(CHUNK_END));
-    noteMovement();
+    recordTransfer();
   }
 
   public void endChunks() throws IOException {
@@ -148,7 +148,7 @@ public final class HttpConnection implements AutoCloseable {
 
   /// Requests an upgrade from HTTP to the [CallHandler] protocol, a lighter request-response
   /// framing between nodes. If the node declines, the connection continues with HTTP.
-  public void offerCalls(String target, String commonHeaders) throws IOException {
+  public void requestCallUpgrade(String target, String commonHeaders) throws IOException {
     var offer = Map.of("Connection", "Upgrade", "Upgrade", CallHandler.PROTOCOL);
     send(new Call("GET", target, offer), commonHeaders, new byte[0], 0);
     HttpReply response = receive("GET");
@@ -159,7 +159,7 @@ public final class HttpConnection implements AutoCloseable {
     }
   }
 
-  /// Whether the node has accepted [#offerCalls]. Only [#call] may be used then.
+  /// Whether the node has accepted [#requestCallUpgrade]. Only [#call] may be used then.
   public boolean upgraded() {
     return upgraded;
   }
@@ -213,21 +213,21 @@ public final class HttpConnection implements AutoCloseable {
       return count;
     }
     int count = transport.read(target, offset, Math.min(length, SLICE_BYTES));
-    noteMovement();
+    recordTransfer();
     return count;
   }
 
-  void noteMovement() {
+  void recordTransfer() {
     lastTransferNanos = Clock.system().nanoTime();
   }
 
   /// Whether the current call has a large or chunked body.
-  boolean transfers() {
+  boolean hasLargeTransfer() {
     return lastTransferNanos != 0;
   }
 
   /// Whether bytes of a large body were sent or received within this time.
-  boolean movedWithin(Duration time) {
+  boolean transferredWithin(Duration time) {
     long lastNanos = lastTransferNanos;
     return lastNanos != 0 && Clock.system().nanoTime() - lastNanos < time.toNanos();
   }

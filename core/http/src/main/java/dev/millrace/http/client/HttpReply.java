@@ -76,7 +76,7 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
       }
       afterChunk = true;
       String size = line();
-      connection.noteMovement();
+      connection.recordTransfer();
       int semicolon = size.indexOf(';');
       try {
         remaining =

@@ -34,13 +34,13 @@ public record KeyFiles(Path certificate, Path key) {
     try {
       PrivateKey privateKey =
           KeyFactory.getInstance(certified.getAlgorithm()).generatePrivate(encoded);
-      if (match(privateKey, certified)) {
+      if (isKeyPair(privateKey, certified)) {
         return new ServerKey(privateKey, chain);
       }
     } catch (GeneralSecurityException e) {
       cause = e;
     }
-    throw Pem.wrong(
+    throw Pem.configurationError(
         key,
         "its key does not match the first certificate in %s: use the RSA, ECDSA or EdDSA key that belongs to that certificate, and list the issuer certificates after it"
             .formatted(certificate),
@@ -57,17 +57,18 @@ public record KeyFiles(Path certificate, Path key) {
           return info.getEncoded();
         }
         if (block instanceof PEMEncryptedKeyPair || block instanceof PKCS8EncryptedPrivateKeyInfo) {
-          throw Pem.wrong(key, "its key has a passphrase: remove it with 'openssl pkey'", null);
+          throw Pem.configurationError(
+              key, "its key has a passphrase: remove it with 'openssl pkey'", null);
         }
       }
     } catch (IOException | IllegalArgumentException | IllegalStateException e) {
-      throw Pem.wrong(key, "it is damaged, or not PEM: copy the file again", e);
+      throw Pem.configurationError(key, "it is damaged, or not PEM: copy the file again", e);
     }
-    throw Pem.wrong(
+    throw Pem.configurationError(
         key, "it has no private key: set api.key to the PEM file that contains the key", null);
   }
 
-  private static boolean match(PrivateKey privateKey, PublicKey certified)
+  private static boolean isKeyPair(PrivateKey privateKey, PublicKey certified)
       throws GeneralSecurityException {
     Signature signature =
         Signature.getInstance(
@@ -85,11 +86,11 @@ public record KeyFiles(Path certificate, Path key) {
   }
 
   /// A text that changes when either file does.
-  String version() {
-    return version(certificate) + " " + version(key);
+  String changeStamp() {
+    return changeStamp(certificate) + " " + changeStamp(key);
   }
 
-  private static String version(Path file) {
+  private static String changeStamp(Path file) {
     try {
       BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
       return "%s %s %s %s"

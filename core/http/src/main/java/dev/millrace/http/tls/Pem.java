@@ -41,10 +41,11 @@ public final class Pem {
         found.add((X509Certificate) factory.generateCertificate(block));
       }
     } catch (CertificateException e) {
-      throw wrong(file, "a certificate in it is damaged: copy the file again", e);
+      throw configurationError(file, "a certificate in it is damaged: copy the file again", e);
     }
     if (found.isEmpty()) {
-      throw wrong(file, "it has no certificate: use a PEM file with the line " + BEGIN, null);
+      throw configurationError(
+          file, "it has no certificate: use a PEM file with the line " + BEGIN, null);
     }
     return found;
   }
@@ -76,19 +77,20 @@ public final class Pem {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(MAX_BYTES + 1);
       if (bytes.length > MAX_BYTES) {
-        throw wrong(file, "it is larger than 1 MiB: use a PEM file", null);
+        throw configurationError(file, "it is larger than 1 MiB: use a PEM file", null);
       }
       return new String(bytes, ISO_8859_1);
     } catch (NoSuchFileException e) {
-      throw wrong(file, "no such file: check its name", e);
+      throw configurationError(file, "no such file: check its name", e);
     } catch (AccessDeniedException e) {
-      throw wrong(file, "permission denied: let this user read it", e);
+      throw configurationError(file, "permission denied: let this user read it", e);
     } catch (IOException e) {
-      throw wrong(file, "it can't be read (" + e.getMessage() + "): specify a PEM file", e);
+      throw configurationError(
+          file, "it can't be read (" + e.getMessage() + "): specify a PEM file", e);
     }
   }
 
-  static MillraceException wrong(Path file, String why, @Nullable Throwable cause) {
+  static MillraceException configurationError(Path file, String why, @Nullable Throwable cause) {
     return new MillraceException(ErrorCode.CONFIGURATION, "file " + file + ": " + why, cause);
   }
 }

@@ -41,13 +41,13 @@ public final class SelfSignedCertificateStore {
   /// Returns the certificate without reading the key, which takes much longer.
   synchronized X509Certificate certificate() {
     return key == null && Files.exists(files.certificate())
-        ? stored(() -> Pem.certificates(files.certificate()).getFirst())
+        ? readStored(() -> Pem.certificates(files.certificate()).getFirst())
         : key().chain().getFirst();
   }
 
   public synchronized ServerKey key() {
     if (key == null) {
-      key = Files.exists(files.certificate()) ? stored(files::read) : create();
+      key = Files.exists(files.certificate()) ? readStored(files::read) : create();
     }
     return key;
   }
@@ -70,7 +70,7 @@ public final class SelfSignedCertificateStore {
     return true;
   }
 
-  private <T> T stored(Supplier<T> read) {
+  private <T> T readStored(Supplier<T> read) {
     try {
       return read.get();
     } catch (MillraceException e) {
@@ -86,17 +86,17 @@ public final class SelfSignedCertificateStore {
   /// exists without its key. A failure to save is only logged, so that a full disk doesn't disable
   /// HTTPS.
   private ServerKey create() {
-    ServerKey made = SelfSignedCertificates.create(hosts.get(), clock);
+    ServerKey created = SelfSignedCertificates.create(hosts.get(), clock);
     try {
       Files.createDirectories(folder);
-      Pem.write(files.key(), "PRIVATE KEY", made.key().getEncoded());
-      Pem.write(files.certificate(), made.chain().getFirst());
+      Pem.write(files.key(), "PRIVATE KEY", created.key().getEncoded());
+      Pem.write(files.certificate(), created.chain().getFirst());
     } catch (IOException e) {
       LOG.warn(
           "event=certificate-not-kept folder={} reason=\"{}: the next start makes another\"",
           folder,
           e.toString());
     }
-    return made;
+    return created;
   }
 }

@@ -49,7 +49,7 @@ public final class ServerCertificates {
     this.selfSigned = selfSigned;
     this.internal = internal;
     if (files.isPresent()) {
-      filesVersion = files.get().version();
+      filesVersion = files.get().changeStamp();
       configuredKey = files.get().read();
     }
   }
@@ -66,7 +66,7 @@ public final class ServerCertificates {
   }
 
   private synchronized void reload(KeyFiles from) {
-    String found = from.version();
+    String found = from.changeStamp();
     if (found.equals(filesVersion)) {
       return;
     }
@@ -84,7 +84,7 @@ public final class ServerCertificates {
 
   /// Replaces the self-signed certificate if it is in use and isn't valid for `host`. Clients that
   /// remember its fingerprint must then confirm the new one.
-  public synchronized void cover(String host) {
+  public synchronized void ensureValidFor(String host) {
     if (configuredKey == null && selfSigned.renewUnlessValidFor(host)) {
       context = null;
       LOG.info("event=certificate-replaced host={} fingerprint={}", host, fingerprint());
@@ -99,7 +99,7 @@ public final class ServerCertificates {
 
   /// The certificate that browsers get, followed by its issuers. Empty if a trusted authority has
   /// issued it, because clients should then accept its renewals too. Throws CONFIGURATION.
-  public synchronized List<X509Certificate> privateChain() {
+  public synchronized List<X509Certificate> chainUnlessPubliclyTrusted() {
     if (configuredKey == null) {
       return List.of(selfSigned.certificate());
     }

@@ -60,12 +60,13 @@ public final class ServerTrust extends X509ExtendedTrustManager {
   ///
   /// @param authorities false to accept only the fingerprint
   public static SSLContext pinned(Optional<Fingerprint> pinned, boolean authorities) {
-    return context(shown -> {
-      if (!pinned.equals(Optional.of(shown.fingerprint()))
-          && !(authorities && shown.publiclyTrusted())) {
+    return context(presented -> {
+      if (!pinned.equals(Optional.of(presented.fingerprint()))
+          && !(authorities && presented.publiclyTrusted())) {
         throw new MillraceException(
             ErrorCode.CONFIGURATION,
-            "its certificate can't be verified, and has the fingerprint " + shown.fingerprint());
+            "its certificate can't be verified, and has the fingerprint "
+                + presented.fingerprint());
       }
     });
   }
@@ -205,7 +206,7 @@ public final class ServerTrust extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    judge(
+    verify(
         chain,
         trust -> {
           var secure = (SSLSocket) socket;
@@ -217,7 +218,7 @@ public final class ServerTrust extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    judge(
+    verify(
         chain,
         trust -> {
           engine.setSSLParameters(checkingName(engine.getSSLParameters()));
@@ -230,7 +231,7 @@ public final class ServerTrust extends X509ExtendedTrustManager {
     return parameters;
   }
 
-  private void judge(X509Certificate[] chain, Handshake handshake) throws CertificateException {
+  private void verify(X509Certificate[] chain, Handshake handshake) throws CertificateException {
     try {
       verifier.accept(new PresentedChain(List.of(chain), handshake));
     } catch (MillraceException e) {

@@ -23,7 +23,7 @@ final class HttpConnectionTest {
 
     assertThatThrownBy(() -> call.with("Name", text)).hasMessageContaining("header Name");
     assertThatThrownBy(() -> call.with(text, "value")).hasMessageContaining("header name");
-    assertThatThrownBy(() -> call.under(text)).hasMessageContaining("target");
+    assertThatThrownBy(() -> call.withBasePath(text)).hasMessageContaining("target");
     assertThatThrownBy(() -> new Call(text, "/", Map.of())).hasMessageContaining("method");
   }
 
@@ -38,9 +38,9 @@ final class HttpConnectionTest {
       node.getOutputStream()
           .write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx".getBytes(US_ASCII));
       HttpReply answer = connection.receive("PUT");
-      assertThat(pool.transfers()).isFalse();
+      assertThat(pool.hasLargeTransfer()).isFalse();
       assertThat(answer.body().read()).isEqualTo('x');
-      assertThat(pool.transfers()).isTrue();
+      assertThat(pool.hasLargeTransfer()).isTrue();
       pool.breakAll();
       assertThatThrownBy(() -> answer.body().read()).hasMessage("its response stopped");
     }

@@ -90,8 +90,8 @@ public record FeedEntry(
     long sizeBytes = 0;
     String etag = "";
     if (added && version instanceof StoredVersion file) {
-      boolean whole = file.stored().details().parts().isEmpty();
-      type = origin.creation().orElse(whole ? Type.CREATED : Type.CREATED_FROM_PARTS);
+      boolean singlePart = file.stored().details().parts().isEmpty();
+      type = origin.creation().orElse(singlePart ? Type.CREATED : Type.CREATED_FROM_PARTS);
       sizeBytes = file.sizeBytes();
       etag = file.etag();
     }

@@ -37,7 +37,7 @@ public record RecordChange(
   /// The maximum total size of the values in one command.
   public static final int COMMAND_BYTES = (int) (4 * ByteUnits.MIB);
 
-  private static final int KIND_LENGTH = 64;
+  private static final int MAX_KIND_LENGTH = 64;
 
   public RecordChange {
     checkName(kind, key);
@@ -107,8 +107,8 @@ public record RecordChange(
   /// @throws MillraceException INVALID_ARGUMENT
   static void checkName(String kind, String key) {
     if (kind.isEmpty()
-        || kind.length() > KIND_LENGTH
-        || !kind.chars().allMatch(RecordChange::fitsKind)) {
+        || kind.length() > MAX_KIND_LENGTH
+        || !kind.chars().allMatch(RecordChange::isKindCharacter)) {
       throw MillraceException.invalid(
           "kind '%s': not a kind of record: use 1 to 64 letters, digits, '.', '_' and '-'"
               .formatted(Text.printable(kind)));
@@ -122,7 +122,7 @@ public record RecordChange(
     }
   }
 
-  private static boolean fitsKind(int c) {
+  private static boolean isKindCharacter(int c) {
     return c < 0x80 && (Character.isLetterOrDigit(c) || c == '.' || c == '_' || c == '-');
   }
 

@@ -55,9 +55,9 @@ public final class SourceRecords {
   /// value is the copy itself.
   public static final String OF_COPY = "sources-of-copy";
 
-  private static final int RECORD_SOURCES = 1000;
+  private static final int MAX_SOURCES_PER_RECORD = 1000;
   private static final int HAS_CHUNK = 4;
-  private static final String TABLE = "/table/";
+  private static final String TABLE_KEY_INFIX = "/table/";
 
   /// A version that a job or a copy read.
   ///
@@ -143,14 +143,14 @@ public final class SourceRecords {
   /// Returns the record for the parameter table that supplied a job's rows. Its key contains the
   /// table's name instead of a number.
   public static RecordChange ofTable(JobId job, KeyScope name, Source table) {
-    return RecordChange.put(OF_JOB, job + TABLE + name, encode(List.of(table)));
+    return RecordChange.put(OF_JOB, job + TABLE_KEY_INFIX + name, encode(List.of(table)));
   }
 
   /// Returns the parameter table's name and version if this record was created by [#ofTable], and
   /// otherwise empty.
   public static Optional<ObjectRef> table(StoredRecord record) {
     String[] parts = record.key().split("/", 4);
-    return record.key().startsWith(parts[0] + TABLE)
+    return record.key().startsWith(parts[0] + TABLE_KEY_INFIX)
         ? Optional.of(
             new ObjectRef(
                 new BucketName(parts[2]),
@@ -166,7 +166,7 @@ public final class SourceRecords {
       Function<CatalogQuery.ListRecords, Page<StoredRecord>> catalog) {
     return CatalogQuery.ListRecords.all(catalog, OF_COPY, "")
         .map(record -> decode(record.value()))
-        .filter(row -> row.getFirst().producer().isEmpty())
+        .filter(recordSources -> recordSources.getFirst().producer().isEmpty())
         .flatMap(List::stream)
         .flatMap(source -> source.producer().stream())
         .collect(Collectors.toSet());
@@ -198,10 +198,11 @@ public final class SourceRecords {
   private static List<RecordChange> records(
       String kind, Id128 owner, List<Source> head, List<Source> sources) {
     List<RecordChange> changes = new ArrayList<>();
-    for (int first = 0; first < sources.size(); first += RECORD_SOURCES) {
-      List<Source> row = new ArrayList<>(head);
-      row.addAll(sources.subList(first, Math.min(sources.size(), first + RECORD_SOURCES)));
-      changes.add(RecordChange.put(kind, owner + "/" + changes.size(), encode(row)));
+    for (int first = 0; first < sources.size(); first += MAX_SOURCES_PER_RECORD) {
+      List<Source> recordSources = new ArrayList<>(head);
+      recordSources.addAll(
+          sources.subList(first, Math.min(sources.size(), first + MAX_SOURCES_PER_RECORD)));
+      changes.add(RecordChange.put(kind, owner + "/" + changes.size(), encode(recordSources)));
     }
     return changes;
   }

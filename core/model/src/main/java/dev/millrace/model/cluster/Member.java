@@ -79,7 +79,7 @@ public record Member(
   /// The node's state in one word. If a draining node stops responding, its liveness is shown
   /// rather than the drain.
   public String state() {
-    boolean leaving = liveness == Liveness.OPEN && standing != Standing.SERVING;
-    return (leaving ? standing.name() : liveness.name()).toLowerCase(Locale.ROOT);
+    boolean showsDrain = liveness == Liveness.OPEN && standing != Standing.SERVING;
+    return (showsDrain ? standing.name() : liveness.name()).toLowerCase(Locale.ROOT);
   }
 }

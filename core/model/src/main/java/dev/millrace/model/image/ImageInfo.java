@@ -31,11 +31,11 @@ public record ImageInfo(
 
   /// Drops duplicates, and the last digests and references if there are too many to store.
   public ImageInfo {
-    digests = fitting(digests, MAX_DIGEST_CHARS);
-    references = fitting(references, MAX_REFERENCE_CHARS);
+    digests = distinctWithinLimit(digests, MAX_DIGEST_CHARS);
+    references = distinctWithinLimit(references, MAX_REFERENCE_CHARS);
   }
 
-  private static List<String> fitting(List<String> words, int maxChars) {
+  private static List<String> distinctWithinLimit(List<String> words, int maxChars) {
     List<String> kept = new ArrayList<>();
     int chars = 0;
     for (String word : words) {

@@ -47,7 +47,7 @@ public final class NameQuery {
       } else {
         BETWEEN_WORDS
             .splitAsStream(term)
-            .filter(word -> !word.chars().allMatch(NameQuery::separates))
+            .filter(word -> !word.chars().allMatch(NameQuery::isSeparator))
             .forEach(words::add);
       }
     }
@@ -70,7 +70,8 @@ public final class NameQuery {
         // Remove only the combining diacritical marks (U+0300 to U+036F). Marks in other Unicode
         // blocks are vowels, or change the letter.
         .filter(c -> c < 0x300 || c > 0x36f)
-        .forEach(c -> folded.append(plain(Character.toLowerCase(Character.toUpperCase(c)))));
+        .forEach(c ->
+            folded.append(foldSpecialCharacter(Character.toLowerCase(Character.toUpperCase(c)))));
     return Normalizer.normalize(folded, Normalizer.Form.NFC);
   }
 
@@ -83,7 +84,7 @@ public final class NameQuery {
   }
 
   /// Replaces the letters and signs that Unicode does not decompose.
-  private static String plain(int c) {
+  private static String foldSpecialCharacter(int c) {
     return switch (c) {
       case 'ß' -> "ss";
       case 'æ' -> "ae";
@@ -154,12 +155,12 @@ public final class NameQuery {
     int first = skipSeparators(word, 0);
     char letter = word.charAt(first);
     for (int at = path.indexOf(letter); at >= 0; at = path.indexOf(letter, at + 1)) {
-      boolean begins = at == 0 || separates(path.charAt(at - 1));
+      boolean atWordStart = at == 0 || isSeparator(path.charAt(at - 1));
       boolean mayStart =
           word.startsWith(".")
               ? at > 0 && path.charAt(at - 1) == '.'
-              : begins || (first == 0 && at >= nameStart);
-      if (mayStart && isAt(word, path, at, begins)) {
+              : atWordStart || (first == 0 && at >= nameStart);
+      if (mayStart && occursAt(word, path, at, atWordStart)) {
         return true;
       }
     }
@@ -169,10 +170,10 @@ public final class NameQuery {
   /// Whether the word occurs at this position, ignoring separators. Separators that the user didn't
   /// type are skipped only if the match starts at a word boundary: `westernblot` finds
   /// `western_blot`, but `rat` does not find `for_atp`.
-  private static boolean isAt(String word, String path, int from, boolean beginsWord) {
+  private static boolean occursAt(String word, String path, int from, boolean beginsWord) {
     int at = from;
     for (int i = skipSeparators(word, 0); i < word.length(); i = skipSeparators(word, i + 1)) {
-      boolean separatorTyped = i > 0 && separates(word.charAt(i - 1));
+      boolean separatorTyped = i > 0 && isSeparator(word.charAt(i - 1));
       int next = beginsWord || separatorTyped ? skipSeparators(path, at) : at;
       if (separatorTyped ? next == at && dividesNumbers(word, i - 1) : dividesNumbers(path, at)) {
         return false;
@@ -191,7 +192,7 @@ public final class NameQuery {
   private static boolean dividesNumbers(String text, int at) {
     return isDigit(text, at - 1)
         && isDigit(text, at + 1)
-        && separates(text.charAt(at))
+        && isSeparator(text.charAt(at))
         && (".,".indexOf(text.charAt(at)) >= 0 || !isDigit(text, at - 2) || !isDigit(text, at + 2));
   }
 
@@ -201,13 +202,13 @@ public final class NameQuery {
 
   private static int skipSeparators(String text, int from) {
     int at = from;
-    while (at < text.length() && separates(text.charAt(at))) {
+    while (at < text.length() && isSeparator(text.charAt(at))) {
       at++;
     }
     return at;
   }
 
-  private static boolean separates(int c) {
+  private static boolean isSeparator(int c) {
     return c < 'a' && SEPARATORS.indexOf(c) >= 0;
   }
 

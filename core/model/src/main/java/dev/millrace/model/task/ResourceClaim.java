@@ -22,10 +22,10 @@ public record ResourceClaim(long arrival, Resources demand, boolean granted) {
     return fitsBeside(others.stream().filter(ResourceClaim::granted), capacity)
         && others.stream()
             .filter(other -> !other.granted && other.arrival < arrival)
-            .allMatch(earlier -> fitsBeside(earlier.withThoseThatPassed(others), capacity));
+            .allMatch(earlier -> fitsBeside(earlier.withOvertakingClaims(others), capacity));
   }
 
-  private Stream<ResourceClaim> withThoseThatPassed(List<ResourceClaim> all) {
+  private Stream<ResourceClaim> withOvertakingClaims(List<ResourceClaim> all) {
     return Stream.concat(
         Stream.of(this), all.stream().filter(other -> other.granted && other.arrival > arrival));
   }

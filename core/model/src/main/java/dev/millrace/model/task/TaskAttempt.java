@@ -106,8 +106,8 @@ public record TaskAttempt(
     return new NodeWork(node, 1, 0, 1, bytes, local ? bytes : 0, elapsedMillis);
   }
 
-  public TaskAttempt inSlot(int named) {
-    return with(named, elapsedMillis, outcome, detail);
+  public TaskAttempt inSlot(int newSlot) {
+    return with(newSlot, elapsedMillis, outcome, detail);
   }
 
   /// Returns a copy whose elapsed time extends to the given time.

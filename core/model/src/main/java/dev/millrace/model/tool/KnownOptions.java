@@ -34,7 +34,7 @@ public final class KnownOptions {
   private record KnownOption(Option option, boolean lacking, ValueMode valueMode) {}
 
   private final String instruction;
-  private final Map<String, KnownOption> known = new HashMap<>();
+  private final Map<String, KnownOption> optionsByName = new HashMap<>();
 
   public KnownOptions(InstructionInfo info) {
     this.instruction = info.name();
@@ -57,7 +57,7 @@ public final class KnownOptions {
 
   /// @param typed the option as a user types it, with its hyphens
   private void put(String typed, KnownOption option) {
-    known.put(typed.replaceFirst("^--?", ""), option);
+    optionsByName.put(typed.replaceFirst("^--?", ""), option);
   }
 
   /// Adds one option, written in the notation of `ToolTable`.
@@ -110,7 +110,7 @@ public final class KnownOptions {
     if (word.startsWith("--")) {
       return readLongOption(word);
     }
-    KnownOption number = known.get(NUMBER);
+    KnownOption number = optionsByName.get(NUMBER);
     if (number != null && word.matches("-\\d+")) {
       GivenOption given =
           new GivenOption(number.option(), word, Optional.of(word.substring(1)), number.lacking());
@@ -123,7 +123,7 @@ public final class KnownOptions {
     List<GivenOption> given = new ArrayList<>();
     for (int i = 1; i < word.length(); i++) {
       String letter = word.substring(i, i + 1);
-      KnownOption option = known.get(letter);
+      KnownOption option = optionsByName.get(letter);
       if (option == null || letter.equals(NUMBER)) {
         return new Word.Unknown(NOT_KNOWN);
       }
@@ -148,7 +148,8 @@ public final class KnownOptions {
       return new Word.Unknown(
           names.isEmpty() ? NOT_KNOWN : "it may be --" + String.join(" or --", names));
     }
-    KnownOption option = Objects.requireNonNull(known.get(names.iterator().next()), "a known name");
+    KnownOption option =
+        Objects.requireNonNull(optionsByName.get(names.iterator().next()), "a known name");
     GivenOption given = new GivenOption(option.option(), typed, Optional.empty(), option.lacking());
     if (equals < 0) {
       return new Word.Options(List.of(given), option.valueMode() == ValueMode.VALUE);
@@ -166,11 +167,11 @@ public final class KnownOptions {
   /// Returns the long names that match a possibly abbreviated name, one per option. An exact match
   /// is returned alone.
   private Set<String> longNames(String prefix) {
-    if (prefix.length() > 1 && known.containsKey(prefix)) {
+    if (prefix.length() > 1 && optionsByName.containsKey(prefix)) {
       return Set.of(prefix);
     }
     Map<String, String> byOption = new HashMap<>();
-    for (Map.Entry<String, KnownOption> entry : known.entrySet()) {
+    for (Map.Entry<String, KnownOption> entry : optionsByName.entrySet()) {
       String name = entry.getKey();
       if (name.length() > 1 && name.startsWith(prefix)) {
         byOption.merge(
@@ -183,11 +184,11 @@ public final class KnownOptions {
   /// Returns the option with `value` set. It is marked as lacking if only the real tool supports
   /// that value.
   public GivenOption withValue(GivenOption given, String value) {
-    return given.with(value, given.lacking() || lacks(given.option().name(), value));
+    return given.with(value, given.lacking() || isUnsupportedValue(given.option().name(), value));
   }
 
   /// Whether the tool supports this value and the instruction does not.
-  private boolean lacks(String option, String value) {
+  private boolean isUnsupportedValue(String option, String value) {
     return switch (instruction + " " + option) {
       case "head lines", "head bytes" -> value.matches("-.+");
       case "sort sort" -> Set.of("month", "random", "version").contains(value);

@@ -25,17 +25,17 @@ public final class ToolCommand {
       words.removeIf(DIGESTS::contains);
     }
     String commandLine = words.stream().map(ToolCommand::quoted).collect(Collectors.joining(" "));
-    String whole = " --split whole";
+    String splitWhole = " --split whole";
     return switch (instruction) {
       // Status 1 of grep means that it found nothing.
-      case "grep" -> "--exec " + quoted(commandLine + " || [ $? -eq 1 ]") + whole;
-      case "split" -> "--exec " + quoted(commandLine + " -") + " --files" + whole;
+      case "grep" -> "--exec " + quoted(commandLine + " || [ $? -eq 1 ]") + splitWhole;
+      case "split" -> "--exec " + quoted(commandLine + " -") + " --files" + splitWhole;
       case "sort" ->
           "--exec "
               + quoted(commandLine)
-              + whole
+              + splitWhole
               + (hasSeveralInputs ? " --reduce " + quoted(commandLine) : "");
-      default -> "--exec " + quoted(commandLine) + whole;
+      default -> "--exec " + quoted(commandLine) + splitWhole;
     };
   }
 

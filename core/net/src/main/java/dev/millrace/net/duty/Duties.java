@@ -78,7 +78,7 @@ public final class Duties {
   /// Returns a view that checks the catalog to see whether the store is paused, as it is after a
   /// restore from a backup. Duties that must wait during a pause can be run only through such a
   /// view.
-  public Duties over(Catalog store) {
+  public Duties withCatalog(Catalog store) {
     return new Duties(clock, states, catalogWakeups, Optional.of(store), preferred);
   }
 
@@ -144,9 +144,9 @@ public final class Duties {
                       duty,
                       "",
                       () -> {
-                        Map<String, Runnable> present = steps.get();
-                        states.listed(duty, present.keySet());
-                        loop.fork(present);
+                        Map<String, Runnable> currentSteps = steps.get();
+                        states.recordSubjects(duty, currentSteps.keySet());
+                        loop.fork(currentSteps);
                       });
           if (!loop.isClosed()) {
             listing.failure().ifPresent(cause -> fail(duty, "", cause));
@@ -206,7 +206,7 @@ public final class Duties {
                 duty,
                 subject,
                 () -> {
-                  if (duty.waitsInPause() && StorePause.isOn(catalog.orElseThrow())) {
+                  if (duty.waitsInPause() && StorePause.isPaused(catalog.orElseThrow())) {
                     states.paused(duty);
                     DutyRun.skipped();
                   } else {
@@ -270,7 +270,7 @@ public final class Duties {
                   ? DutySchedule.firstPause(duty, state, clock.currentMillis())
                   : DutySchedule.pause(duty, state),
               event);
-          event = !isClosed() && isOwnTurn(count) ? awaitedEvent(turn.get()) : Optional.empty();
+          event = !isClosed() && shouldRunHere(count) ? awaitedEvent(turn.get()) : Optional.empty();
         } catch (InterruptedException _) {
           // Ignore the interrupt. The loop ends only when the duty has been closed.
         } catch (RuntimeException | Error e) {
@@ -295,15 +295,15 @@ public final class Duties {
     private void sleep(Duration pause, Optional<Wakeup> event) throws InterruptedException {
       long startNanos = Clock.system().nanoTime();
       if (event.isPresent()) {
-        event.get().await(DutySchedule.aligned(DutySchedule.fallback(duty), startNanos));
+        event.get().await(DutySchedule.aligned(DutySchedule.maxIdleWait(duty), startNanos));
       }
       Thread.sleep(
           DutySchedule.aligned(pause, startNanos)
               .minusNanos(Clock.system().nanoTime() - startNanos));
     }
 
-    private boolean isOwnTurn(long count) {
-      return duty.place() != DutyScope.ONE_GATEWAY
+    private boolean shouldRunHere(long count) {
+      return duty.scope() != DutyScope.ONE_GATEWAY
           || preferred.getAsBoolean()
           || count % STANDBY_PERIODS == 0
           || states.of(duty).keepsFailing();

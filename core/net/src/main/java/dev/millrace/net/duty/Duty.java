@@ -174,7 +174,7 @@ public enum Duty {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  public DutyScope place() {
+  public DutyScope scope() {
     return place;
   }
 

@@ -50,7 +50,7 @@ public final class DutySchedule {
   }
 
   /// How long an idle task waits for its event before it checks for work anyway.
-  static Duration fallback(Duty duty) {
+  static Duration maxIdleWait(Duty duty) {
     return min(duty.period().multipliedBy(FALLBACK_PERIODS), MAX_FALLBACK);
   }
 

@@ -29,12 +29,12 @@ public enum DutyScope {
     this.alwaysOnMachine = alwaysOnMachine;
   }
 
-  public String words() {
+  public String description() {
     return words;
   }
 
   /// Whether a standalone node always runs duties of this scope.
-  public boolean alwaysOnMachine() {
+  public boolean runsOnStandaloneNode() {
     return alwaysOnMachine;
   }
 }

@@ -78,7 +78,7 @@ final class DutyStates {
   }
 
   private boolean isSavedInFile(Duty duty) {
-    return file.isPresent() && duty.place().alwaysOnMachine();
+    return file.isPresent() && duty.scope().runsOnStandaloneNode();
   }
 
   @GuardedBy("this")
@@ -109,7 +109,7 @@ final class DutyStates {
 
   /// Records a duty's current subjects. Forgets the failures of subjects that no longer exist, and
   /// any failure to list the subjects.
-  void listed(Duty duty, Set<String> subjects) {
+  void recordSubjects(Duty duty, Set<String> subjects) {
     change(
         duty,
         entry -> {
@@ -141,19 +141,19 @@ final class DutyStates {
   /// short period doesn't flood the log. The event name and its first two fields are the same as in
   /// release 0.3.0, because log filters match them.
   void failed(Duty duty, String subject, Throwable cause) {
-    DutyState now =
+    DutyState updated =
         change(
             duty,
             entry -> {
               entry.failedSubjects.add(subject);
               entry.state = entry.state.failed(subject, cause, clock.currentMillis());
             });
-    if (Long.bitCount(now.failures()) == 1) {
+    if (Long.bitCount(updated.failures()) == 1) {
       LOG.warn(
           "event=upkeep-failed task={} reason=\"{}\" failures={}",
-          now.name(),
-          now.lastError(),
-          now.failures(),
+          updated.name(),
+          updated.lastError(),
+          updated.failures(),
           DutyState.isOutage(cause) ? null : cause);
     }
   }
@@ -162,22 +162,23 @@ final class DutyStates {
   /// doesn't block other duties.
   private DutyState change(Duty duty, Consumer<Entry> change) {
     DutyState before;
-    DutyState now;
+    DutyState updated;
     synchronized (this) {
       before = entry(duty).state;
       change.accept(entry(duty));
-      now = entry(duty).state;
+      updated = entry(duty).state;
     }
-    if (before.failures() > 0 && now.failures() == 0) {
-      LOG.info("event=duty-recovered duty={} failures={}", now.name(), before.failures());
+    if (before.failures() > 0 && updated.failures() == 0) {
+      LOG.info("event=duty-recovered duty={} failures={}", updated.name(), before.failures());
     }
-    if (now.keepsFailing() && !before.keepsFailing()) {
-      LOG.error("event=duty-keeps-failing duty={} reason=\"{}\"", now.name(), now.lastError());
+    if (updated.keepsFailing() && !before.keepsFailing()) {
+      LOG.error(
+          "event=duty-keeps-failing duty={} reason=\"{}\"", updated.name(), updated.lastError());
     }
-    if (now.keepsFailing() != before.keepsFailing()) {
+    if (updated.keepsFailing() != before.keepsFailing()) {
       save();
     }
-    return now;
+    return updated;
   }
 
   synchronized DutyState of(Duty duty) {

@@ -14,5 +14,5 @@ public interface HeartbeatListener {
   void onHeartbeat(NodeId node, Heartbeat.Ping ping);
 
   /// Called when a master echoes one of this node's heartbeats.
-  void echoed(NodeId master, Heartbeat.Echo echo);
+  void onEcho(NodeId master, Heartbeat.Echo echo);
 }

@@ -153,7 +153,7 @@ public final class HeartbeatService implements AutoCloseable {
       return;
     }
     switch (signed.beat()) {
-      case Heartbeat.Echo echo -> listener.echoed(signed.sender(), echo);
+      case Heartbeat.Echo echo -> listener.onEcho(signed.sender(), echo);
       case Heartbeat.Ping ping -> {
         if (wantsEcho(signed.sequence())) {
           long epoch = listener.load().mapEpoch();

@@ -28,13 +28,13 @@ import java.util.Optional;
 public final class LeaderJobKeys implements JobKeys {
   /// How long encrypted task keys are cached. A worker retains the keys of its earlier sessions for
   /// longer than this.
-  public static final Duration KEPT_FOR = Duration.ofSeconds(15);
+  public static final Duration CACHE_LIFETIME = Duration.ofSeconds(15);
 
   private static final int CACHED_KEYS = 1024;
 
   /// The keys of a task with more inputs than this aren't cached, because other tasks rarely have
   /// the same inputs.
-  private static final int MAX_INPUTS_KEPT = 2;
+  private static final int MAX_CACHED_INPUTS = 2;
 
   /// The encrypted keys of a task. They are valid only while the worker's node has this generation,
   /// which changes when the node restarts.
@@ -64,14 +64,14 @@ public final class LeaderJobKeys implements JobKeys {
     var request = new KeyCalls.TaskKeysRequest(epoch, order.job().job(), host, inputs);
     int generation = view.map().member(host).map(Member::generation).orElse(0);
     long now = clock.nanoTime();
-    CachedKeys known = cache.get(request).orElse(null);
-    if (known != null
-        && known.generation() == generation
-        && now - known.askedNanos() < KEPT_FOR.toNanos()) {
-      return known.keys();
+    CachedKeys cached = cache.get(request).orElse(null);
+    if (cached != null
+        && cached.generation() == generation
+        && now - cached.askedNanos() < CACHE_LIFETIME.toNanos()) {
+      return cached.keys();
     }
     Bytes keys = peers.callLeader(KeyCalls.TASK_KEYS, request, KeyCalls.TIMEOUT);
-    if (inputs.size() <= MAX_INPUTS_KEPT) {
+    if (inputs.size() <= MAX_CACHED_INPUTS) {
       cache.put(request, new CachedKeys(keys, generation, now));
     }
     return keys;

@@ -106,7 +106,7 @@ final class ClusterMapCache {
 
   /// Adopts a map if it is newer than the current one. The map must be complete and its signature
   /// already verified. A change that affects only liveness isn't written to disk.
-  void offer(SignedMap signed) {
+  void adoptIfNewer(SignedMap signed) {
     CachedMap next = CachedMap.of(signed);
     ClusterMap map = next.notice().map();
     synchronized (this) {
@@ -118,7 +118,7 @@ final class ClusterMapCache {
       }
       cached = next;
     }
-    tellListeners();
+    notifyListeners();
   }
 
   Registration onChange(Runnable listener) {
@@ -126,7 +126,7 @@ final class ClusterMapCache {
     return () -> listeners.remove(listener);
   }
 
-  void tellListeners() {
+  void notifyListeners() {
     for (Runnable listener : listeners) {
       try {
         listener.run();

@@ -97,12 +97,12 @@ public final class ConnectionChecks implements Registration {
 
   private static boolean acceptsData(Member member) {
     try (Socket large = new Socket()) {
-      ask(member, large, PADDING_BYTES);
+      sendPaddedRequest(member, large, PADDING_BYTES);
       if (getsResponse(large)) {
         return true;
       }
       try (Socket tiny = new Socket()) {
-        ask(member, tiny, 1);
+        sendPaddedRequest(member, tiny, 1);
         return !getsResponse(tiny) || getsResponse(large);
       }
     } catch (IOException _) {
@@ -110,7 +110,8 @@ public final class ConnectionChecks implements Registration {
     }
   }
 
-  private static void ask(Member member, Socket socket, int paddingBytes) throws IOException {
+  private static void sendPaddedRequest(Member member, Socket socket, int paddingBytes)
+      throws IOException {
     socket.connect(member.addresses().data().resolve(), (int) TIMEOUT.toMillis());
     socket.setSoTimeout((int) TIMEOUT.toMillis());
     String request =

@@ -116,7 +116,7 @@ final class ControlPort implements Registration {
 
   /// Connects again at once if the connection to a member is down or silent.
   void reconnectIfDown(Member member) {
-    messenger.isBack(Identity.of(self.cluster(), member));
+    messenger.notePeerIsBack(Identity.of(self.cluster(), member));
   }
 
   /// Replaces the members that are needed for one purpose. The change takes effect at the next

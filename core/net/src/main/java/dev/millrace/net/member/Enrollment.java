@@ -46,7 +46,7 @@ public final class Enrollment {
   public record Joined(ClusterId cluster, Set<Role> roles, List<String> warnings) {}
 
   public static boolean isMember(Path folder) {
-    return MemberFile.MAP.isIn(folder);
+    return MemberFile.MAP.existsIn(folder);
   }
 
   /// Returns the host of another master, which the node uses to determine its own address. The host
@@ -69,7 +69,7 @@ public final class Enrollment {
   /// Creates a new cluster's certificate authorities and its first map, with this node as the only
   /// master. The first leader writes them to the catalog. Does nothing if the node is already a
   /// member.
-  public static void found(
+  public static void createCluster(
       MemberSettings settings,
       ClusterId cluster,
       long lineage,
@@ -118,7 +118,7 @@ public final class Enrollment {
     JoinToken token = JoinToken.parse(tokenText);
     Path folder = settings.folder();
     boolean member = isMember(folder);
-    boolean recordsTokenId = MemberFile.FINGERPRINT.isIn(folder);
+    boolean recordsTokenId = MemberFile.FINGERPRINT.existsIn(folder);
     if (!member) {
       try (JoinClient joinClient = new JoinClient(settings, keys(folder), token, clock)) {
         JoinClient.Admitted admitted = joinClient.requestAdmission(roles);
@@ -126,8 +126,8 @@ public final class Enrollment {
         recordsTokenId = admitted.format() >= FeatureFormat.RELEASE_05;
       }
     }
-    ClusterMapCache known = new ClusterMapCache(folder);
-    ClusterMap map = known.map();
+    ClusterMapCache mapCache = new ClusterMapCache(folder);
+    ClusterMap map = mapCache.map();
     if (!map.cluster().equals(token.cluster())) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,
@@ -136,13 +136,14 @@ public final class Enrollment {
     }
     List<String> warnings = new ArrayList<>();
     if (member) {
-      refuseClone(settings, map, token, clock).ifPresent(warnings::add);
+      rejectIfCloned(settings, map, token, clock).ifPresent(warnings::add);
     }
     if (recordsTokenId) {
       MemberFile.TOKEN.writeIfPossible(folder, idOf(token));
     }
-    if (member && !token.masters().stream().allMatch(master -> knows(map, master))) {
-      updateMap(settings, token, known, clock).ifPresent(warnings::add);
+    if (member
+        && !token.masters().stream().allMatch(master -> hasMasterAtSameAddress(map, master))) {
+      updateMap(settings, token, mapCache, clock).ifPresent(warnings::add);
     }
     Optional<Member> own = map.member(settings.node());
     own.flatMap(map::sharedMachine)
@@ -158,7 +159,7 @@ public final class Enrollment {
   /// `docs/design/membership-and-repair.md`.
   ///
   /// @return a warning if the node is allowed to continue on another host
-  private static Optional<String> refuseClone(
+  private static Optional<String> rejectIfCloned(
       MemberSettings settings, ClusterMap map, JoinToken token, Clock clock) {
     Member own = map.member(settings.node()).orElse(null);
     if (own == null
@@ -171,9 +172,11 @@ public final class Enrollment {
     boolean renamed =
         !settings.labels().getOrDefault("machine", own.machine()).equals(own.machine());
     boolean copied =
-        MemberFile.FINGERPRINT.isIn(folder)
-            && MemberFile.FINGERPRINT.read(folder).contradicts(HomeFingerprint.of(folder));
-    boolean hadToken = MemberFile.TOKEN.isIn(folder);
+        MemberFile.FINGERPRINT.existsIn(folder)
+            && MemberFile.FINGERPRINT
+                .read(folder)
+                .definitelyDiffersFrom(HomeFingerprint.of(folder));
+    boolean hadToken = MemberFile.TOKEN.existsIn(folder);
     boolean isNewValidToken =
         clock.currentMillis() < token.expiresMillis()
             && !(hadToken && MemberFile.TOKEN.read(folder).equals(idOf(token)));
@@ -198,12 +201,13 @@ public final class Enrollment {
   }
 
   private static boolean mastersMoved(ClusterMap map, JoinToken token) {
-    List<JoinToken.MasterAddress> known =
+    List<JoinToken.MasterAddress> knownMasters =
         token.masters().stream().filter(master -> map.member(master.node()).isPresent()).toList();
-    return known.isEmpty() || !known.stream().allMatch(master -> knows(map, master));
+    return knownMasters.isEmpty()
+        || !knownMasters.stream().allMatch(master -> hasMasterAtSameAddress(map, master));
   }
 
-  private static boolean knows(ClusterMap map, JoinToken.MasterAddress master) {
+  private static boolean hasMasterAtSameAddress(ClusterMap map, JoinToken.MasterAddress master) {
     return map.member(master.node())
         .filter(member -> member.addresses().control().equals(master.address()))
         .isPresent();
@@ -212,22 +216,22 @@ public final class Enrollment {
   /// Fetches the map from the masters listed in the token. A failure only produces a warning,
   /// because the token may be older than the map, and the node must still start.
   private static Optional<String> updateMap(
-      MemberSettings settings, JoinToken token, ClusterMapCache known, Clock clock) {
-    String unused = "join token: the master addresses in it were not used, because ";
+      MemberSettings settings, JoinToken token, ClusterMapCache mapCache, Clock clock) {
+    String warningPrefix = "join token: the master addresses in it were not used, because ";
     if (clock.currentMillis() >= token.expiresMillis()) {
       return Optional.of(
-          unused
+          warningPrefix
               + "it has expired: if the masters have moved, create another with 'millrace token'");
     }
     Path folder = settings.folder();
     try (JoinClient joinClient = new JoinClient(settings, keys(folder), token, clock)) {
       Optional<SignedMap> map =
           joinClient.fetchMap(Der.certificate(MemberFile.CERTIFICATES.read(folder).masters()));
-      map.ifPresent(known::offer);
+      map.ifPresent(mapCache::adoptIfNewer);
       return map.isPresent()
           ? Optional.empty()
           : Optional.of(
-              unused
+              warningPrefix
                   + "no master is responding at those addresses: check that the masters are running and that this node hasn't been removed");
     }
   }
@@ -235,7 +239,7 @@ public final class Enrollment {
   /// Loads or creates the node's keys. They are made durable before first use, so that the cluster
   /// recognizes a node that retries after a lost WELCOME.
   private static NodeKeys keys(Path folder) {
-    if (!MemberFile.KEYS.isIn(folder)) {
+    if (!MemberFile.KEYS.existsIn(folder)) {
       CurveKeyPair curve = CurveKeyPair.create();
       KeyPair tls = CertificateAuthority.newKeyPair(Entropy.SOURCE);
       MemberFile.KEYS.write(
@@ -251,7 +255,7 @@ public final class Enrollment {
 
   private static void saveMemberFiles(Path folder, Certificates certificates, SignedMap map) {
     MemberFile.CERTIFICATES.write(folder, certificates);
-    if (!MemberFile.START.isIn(folder)) {
+    if (!MemberFile.START.existsIn(folder)) {
       MemberFile.START.write(folder, new NodeStart(1, Entropy.secret(), false));
     }
     MemberFile.MAP.write(folder, map);

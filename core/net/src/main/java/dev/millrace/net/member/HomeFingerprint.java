@@ -62,7 +62,7 @@ record HomeFingerprint(String folder, List<String> cards) {
   }
 
   /// Whether the two are known to be different folders, or on different machines.
-  boolean contradicts(HomeFingerprint other) {
+  boolean definitelyDiffersFrom(HomeFingerprint other) {
     return (!folder.isEmpty() && !other.folder.isEmpty() && !folder.equals(other.folder))
         || (!cards.isEmpty() && !other.cards.isEmpty() && Collections.disjoint(cards, other.cards));
   }

@@ -170,7 +170,7 @@ final class JoinClient implements AutoCloseable {
   /// requests.
   private static final class NonMember implements MemberKeys, RequestHandler {
     @Override
-    public Optional<Identity> withKey(Bytes curveKey) {
+    public Optional<Identity> findByCurveKey(Bytes curveKey) {
       return Optional.empty();
     }
 

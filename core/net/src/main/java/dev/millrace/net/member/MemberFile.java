@@ -42,7 +42,7 @@ record MemberFile<T>(String name, Codec<T> codec) {
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberFile.class);
 
-  boolean isIn(Path folder) {
+  boolean existsIn(Path folder) {
     return Files.exists(folder.resolve(name));
   }
 
@@ -73,7 +73,7 @@ record MemberFile<T>(String name, Codec<T> codec) {
     Path file = folder.resolve(name);
     try {
       if (!Files.isDirectory(folder)) {
-        PrivateFile.syncName(Files.createDirectories(folder));
+        PrivateFile.syncParentFolder(Files.createDirectories(folder));
       }
       PrivateFile.replace(file, codec.write(content));
     } catch (IOException e) {

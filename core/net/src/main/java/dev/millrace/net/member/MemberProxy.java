@@ -84,11 +84,11 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
   }
 
   /// Returns a `Peers` in which calls addressed to the member itself are handled in this process by
-  /// `own`.
-  public Peers withLocalHandlers(Procedures own) {
+  /// `localProcedures`.
+  public Peers withLocalHandlers(Procedures localProcedures) {
     return new NetworkPeers(
         this,
-        own,
+        localProcedures,
         connections,
         () -> {
           throw new IllegalStateException("bug: a proxy of a member has no control port");

@@ -189,17 +189,18 @@ public final class Membership implements ClusterView, AutoCloseable {
     sessionListener().endRemoved();
     lastHeartbeatNanos.keySet().removeIf(node -> map().member(node).isEmpty());
     NodeStart start = credentials.start();
-    Member own = map().member(self()).orElse(null);
-    if (own == null || !start.granted()) {
+    Member selfMember = map().member(self()).orElse(null);
+    if (selfMember == null || !start.granted()) {
       return; // The leader's response to HELLO decides.
     }
-    if (own.generation() > start.generation()) {
+    if (selfMember.generation() > start.generation()) {
       refuse(
           new MillraceException(
               ErrorCode.HOME_IN_USE,
               "node %s: a copy of its home was started at %s and has taken its place: use only that one"
-                  .formatted(self().brief(), own.addresses().control())));
-    } else if (own.generation() == start.generation() && own.liveness() == Liveness.OPEN) {
+                  .formatted(self().brief(), selfMember.addresses().control())));
+    } else if (selfMember.generation() == start.generation()
+        && selfMember.liveness() == Liveness.OPEN) {
       acceptedOrRefused.countDown();
     }
   }
@@ -237,7 +238,7 @@ public final class Membership implements ClusterView, AutoCloseable {
       return;
     }
     credentials.certifyAsMaster(keys);
-    maps.tellListeners();
+    maps.notifyListeners();
   }
 
   /// Whether this node has the role and the certificate of a master. The listeners of [#onChange]
@@ -253,7 +254,7 @@ public final class Membership implements ClusterView, AutoCloseable {
   }
 
   /// This node's key for TLS. Its certificate is renewed while the node runs.
-  public NodeKeySelector ownKey() {
+  public NodeKeySelector tlsKey() {
     return credentials.ownKey();
   }
 
@@ -284,7 +285,7 @@ public final class Membership implements ClusterView, AutoCloseable {
   public KeyFingerprint newestKey(KeyFingerprint recorded) {
     MasterKeys keys = masterKeys.get();
     keys.usePrepared(recorded);
-    return keys.mark();
+    return keys.currentFingerprint();
   }
 
   /// Returns the masters' secret for the tokens that authorize access to chunks. Fails with
@@ -381,7 +382,7 @@ public final class Membership implements ClusterView, AutoCloseable {
     }
 
     @Override
-    public Optional<Identity> withKey(Bytes curveKey) {
+    public Optional<Identity> findByCurveKey(Bytes curveKey) {
       return maps.withKey(curveKey);
     }
 
@@ -409,7 +410,7 @@ public final class Membership implements ClusterView, AutoCloseable {
       return switch (request.type()) {
         case HELLO -> handleHello(from, request);
         case INTRODUCE ->
-            Hello.INTRODUCE.handle(request, other -> sessionListener().introduced(from, other));
+            Hello.INTRODUCE.handle(request, other -> sessionListener().onIntroduction(from, other));
         case READY ->
             Ready.EXCHANGE.handle(request, ready -> sessionListener().ready(from.node(), ready));
         case PROBE -> Probe.EXCHANGE.handle(request, probe -> report(from.node(), probe));
@@ -424,11 +425,11 @@ public final class Membership implements ClusterView, AutoCloseable {
     }
 
     private Probe.Report report(NodeId sender, Probe probe) {
-      map().member(sender).ifPresent(member -> running().sessionClient().probed(member, probe));
+      map().member(sender).ifPresent(member -> running().sessionClient().onProbe(member, probe));
       noteTime(sender, probe.clockMillis());
       if (map().leader().equals(Optional.of(sender)) && !probe.partitions().equals(partitions)) {
         partitions = probe.partitions();
-        maps.tellListeners();
+        maps.notifyListeners();
       }
       return new Probe.Report(
           generation(), clock.machineMillis(), busy.getAsInt(), usage, localProblems.get());
@@ -452,8 +453,8 @@ public final class Membership implements ClusterView, AutoCloseable {
     }
 
     @Override
-    public void echoed(NodeId master, Heartbeat.Echo echo) {
-      map().member(master).ifPresent(member -> running().sessionClient().echoed(member, echo));
+    public void onEcho(NodeId master, Heartbeat.Echo echo) {
+      map().member(master).ifPresent(member -> running().sessionClient().onEcho(member, echo));
       noteTime(master, echo.timeMillis());
     }
   }

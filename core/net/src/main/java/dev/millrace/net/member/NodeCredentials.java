@@ -92,13 +92,13 @@ final class NodeCredentials {
   ///
   /// @throws MillraceException UNAVAILABLE if this node doesn't hold the certificate authorities
   CertificateAuthorities authorities() {
-    CertificateAuthorities known = authorities;
-    if (known == null) {
+    CertificateAuthorities current = authorities;
+    if (current == null) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
           "node " + identity.node().brief() + ": it is not a master now: ask another one");
     }
-    return known;
+    return current;
   }
 
   /// Whether the certificate needs renewal: half of its lifetime has passed, or the clock was set
@@ -116,14 +116,14 @@ final class NodeCredentials {
   ///
   /// @param onGranted called once with the generation, as soon as the grant is durable
   synchronized void accept(Hello.Welcome welcome, IntConsumer onGranted) {
-    Certificates given = welcome.certificates();
-    if (given.hasSecrets() && !certificates.hasSecrets()) {
+    Certificates issued = welcome.certificates();
+    if (issued.hasSecrets() && !certificates.hasSecrets()) {
       // Save the secrets, because a master must be able to start without the other masters.
-      MemberFile.CERTIFICATES.write(folder, given);
-      certificates = given;
+      MemberFile.CERTIFICATES.write(folder, issued);
+      certificates = issued;
     }
     if (authorities == null && needsRenewal()) {
-      renew(given);
+      renew(issued);
     }
     if (!start.granted()) {
       NodeStart next = new NodeStart(welcome.generation(), start.nonce(), true);
@@ -154,16 +154,16 @@ final class NodeCredentials {
     }
   }
 
-  private void renew(Certificates given) {
-    renew(given, certificates.secrets());
+  private void renew(Certificates issued) {
+    renew(issued, certificates.secrets());
     LOG.info(
         "event=certificate-renewed until={}",
         ownKey.newest().certificate().getNotAfter().toInstant());
   }
 
-  private void renew(Certificates given, Bytes secrets) {
-    ownKey.renew(Der.credential(keys.tlsPrivate(), given.chain()));
-    certificates = given.withSecrets(secrets);
+  private void renew(Certificates issued, Bytes secrets) {
+    ownKey.renew(Der.credential(keys.tlsPrivate(), issued.chain()));
+    certificates = issued.withSecrets(secrets);
     MemberFile.CERTIFICATES.writeIfPossible(folder, certificates);
   }
 }

@@ -61,7 +61,7 @@ final class SessionClient implements Registration {
   private static final long ECHO_GAP_NANOS = Duration.ofMillis(2500).toNanos();
 
   private static final long SESSION_LIFETIME_NANOS = Duration.ofHours(24).toNanos();
-  private static final Duration ASK_WITHIN = Duration.ofSeconds(10);
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
   /// The number of members, in addition to the masters, that a round asks for their maps.
   private static final int ASKED_MEMBERS = 3;
@@ -140,7 +140,9 @@ final class SessionClient implements Registration {
         handshakes.start(master.id(), () -> open(master));
       }
     }
-    lastEchoNanos.keySet().stream().filter(node -> !maps.isMaster(node)).forEach(this::leave);
+    lastEchoNanos.keySet().stream()
+        .filter(node -> !maps.isMaster(node))
+        .forEach(this::forgetFormerMaster);
     if (now - lastProbeNanos < ROUND_NANOS / 2 && masters.stream().allMatch(this::hasSession)) {
       DutyRun.idleUntil(port.changed());
     }
@@ -154,7 +156,7 @@ final class SessionClient implements Registration {
         && clock.nanoTime() - session.openedNanos() < SESSION_LIFETIME_NANOS;
   }
 
-  private void leave(NodeId master) {
+  private void forgetFormerMaster(NodeId master) {
     lastEchoNanos.remove(master);
     sessions.remove(master);
     port.heartbeats().stopSending(master);
@@ -167,7 +169,7 @@ final class SessionClient implements Registration {
     }
     // A leader before release 0.6 sends no key id, so a task whose keys couldn't be decrypted is
     // the only sign of a key mismatch.
-    if (credentials.sessionKeys().takeFailure()) {
+    if (credentials.sessionKeys().takeDecryptionFailure()) {
       map.leader().ifPresent(leader -> dropSessionIf(leader, _ -> true));
     }
     List<Member> masters = map.with(Role.MASTER);
@@ -194,7 +196,7 @@ final class SessionClient implements Registration {
     sessions.remove(master.id()); // The master may replace its key even if the handshake fails.
     Hello.Welcome welcome = hello(master);
     try {
-      credentials.accept(welcome, port.messenger()::granted);
+      credentials.accept(welcome, port.messenger()::assignGeneration);
     } catch (MillraceException e) {
       LOG.warn("event=welcome-not-kept reason=\"{}\"", e.getMessage());
       return;
@@ -215,7 +217,7 @@ final class SessionClient implements Registration {
             statusSources.usage().get(),
             statusSources.equipment().get(),
             HeartbeatSessionKey.id(key));
-    Ready.Open open = port.call(master, Ready.EXCHANGE, ready, ASK_WITHIN);
+    Ready.Open open = port.call(master, Ready.EXCHANGE, ready, CALL_TIMEOUT);
     // The master's own start may have changed its address in the map meanwhile.
     String host = maps.map().member(master.id()).orElse(master).addresses().host();
     port.heartbeats().sendTo(master.id(), new InetSocketAddress(host, open.udpPort()), key);
@@ -240,7 +242,7 @@ final class SessionClient implements Registration {
             settings.labels(),
             new Hello.Rejoin(start, maps.map().lineage()));
     try {
-      return port.call(master, Hello.EXCHANGE, hello, ASK_WITHIN);
+      return port.call(master, Hello.EXCHANGE, hello, CALL_TIMEOUT);
     } catch (MillraceException e) {
       // Ignore the rejection if the leader has granted this process's start while the HELLO was in
       // flight. The rejecting master then mistook the HELLO for a second start.
@@ -252,7 +254,7 @@ final class SessionClient implements Registration {
   }
 
   /// Handles a probe from a member that claims to be the leader.
-  void probed(Member sender, Probe probe) {
+  void onProbe(Member sender, Probe probe) {
     fetchMapIfNewer(sender, probe.map());
     if (maps.map().leader().equals(Optional.of(sender.id()))) {
       lastProbeNanos = clock.nanoTime();
@@ -296,7 +298,7 @@ final class SessionClient implements Registration {
     }
   }
 
-  void echoed(Member master, Heartbeat.Echo echo) {
+  void onEcho(Member master, Heartbeat.Echo echo) {
     long now = clock.nanoTime();
     Long last = lastEchoNanos.replace(master.id(), now);
     if (last != null && now - last > ECHO_GAP_NANOS) {
@@ -312,11 +314,11 @@ final class SessionClient implements Registration {
     fetches.start(
         from.id(),
         () ->
-            maps.offer(
+            maps.adoptIfNewer(
                 ClusterMapCache.fetch(
                     maps.signed().entries(),
                     masters,
-                    digests -> port.call(from, SignedMap.FETCH, digests, ASK_WITHIN))));
+                    digests -> port.call(from, SignedMap.FETCH, digests, CALL_TIMEOUT))));
   }
 
   @Override

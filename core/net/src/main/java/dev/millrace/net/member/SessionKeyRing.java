@@ -31,7 +31,7 @@ public final class SessionKeyRing {
   private final AtomicBoolean decryptionFailed = new AtomicBoolean();
 
   /// Whether the keys of any task could not be decrypted since the last call.
-  boolean takeFailure() {
+  boolean takeDecryptionFailure() {
     return decryptionFailed.getAndSet(false);
   }
 

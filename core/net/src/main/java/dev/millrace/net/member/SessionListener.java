@@ -60,7 +60,7 @@ public final class SessionListener {
   }
 
   /// Installs the leader's registrar until the registration is closed.
-  public Registration lead(Registrar leader) {
+  public Registration installRegistrar(Registrar leader) {
     registrar.set(leader);
 
     return () -> {
@@ -78,16 +78,16 @@ public final class SessionListener {
 
   /// The encrypted cluster secrets from this master's data directory.
   public Bytes secrets() {
-    Certificates own = credentials.certificates();
-    if (!own.hasSecrets()) {
+    Certificates localCertificates = credentials.certificates();
+    if (!localCertificates.hasSecrets()) {
       throw notLeader();
     }
-    return own.secrets();
+    return localCertificates.secrets();
   }
 
   /// Signs a map, adopts it on this node, and announces its version to the subscribers.
   public void publish(SignedMap.Notice notice) {
-    maps.offer(credentials.authorities().sign(notice));
+    maps.adoptIfNewer(credentials.authorities().sign(notice));
     announce();
   }
 
@@ -184,7 +184,7 @@ public final class SessionListener {
     };
   }
 
-  Hello.Welcome introduced(Identity master, Hello.Introduction other) {
+  Hello.Welcome onIntroduction(Identity master, Hello.Introduction other) {
     Registrar leader = registrar.get();
     if (leader == null || !maps.isMaster(master.node())) {
       throw notLeader();

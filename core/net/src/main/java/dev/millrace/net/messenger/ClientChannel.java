@@ -43,7 +43,7 @@ final class ClientChannel {
   private CompletableFuture<Message> sendRequest(Message request, Duration timeout) {
     PendingRequest pendingRequest = new PendingRequest(request, state.now() + timeout.toNanos());
     boolean queued =
-        state.inLoop(() -> {
+        state.submitToLoop(() -> {
           channel.sendRequest(pendingRequest);
           endIfLost();
         });

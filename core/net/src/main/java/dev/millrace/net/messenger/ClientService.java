@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 /// aren't cluster members, and each connection is independent. Only [Handler#handle] may block.
 public interface ClientService {
   /// Finds the valid client key with this public key.
-  Optional<ClientKey> withKey(Bytes publicKey);
+  Optional<ClientKey> findByPublicKey(Bytes publicKey);
 
   /// Called with the first message of a connection.
   Handler begin(ClientKey key, Client client);

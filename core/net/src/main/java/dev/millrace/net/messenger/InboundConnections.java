@@ -42,7 +42,7 @@ final class InboundConnections {
 
   private static final int DISCONNECT_MARKER_BYTES = 32;
 
-  private static final Set<MessageType> BEFORE_SESSION =
+  private static final Set<MessageType> ALLOWED_BEFORE_SESSION =
       Set.of(MessageType.ALIVE, MessageType.HELLO, MessageType.MAP);
 
   private final Socket socket;
@@ -165,9 +165,9 @@ final class InboundConnections {
   }
 
   private ControlPortAccess portAccess(Bytes key) {
-    if (memberKeys.withKey(key).isPresent()) {
+    if (memberKeys.findByCurveKey(key).isPresent()) {
       return ControlPortAccess.MEMBER;
-    } else if (clientService != null && clientService.withKey(key).isPresent()) {
+    } else if (clientService != null && clientService.findByPublicKey(key).isPresent()) {
       return ControlPortAccess.CLIENT;
     }
     return memberKeys.mayOthersJoin() || memberKeys.wasRemoved(key)
@@ -175,7 +175,7 @@ final class InboundConnections {
         : ControlPortAccess.UNWANTED;
   }
 
-  boolean reaches(Identity peer) {
+  boolean isConnectedTo(Identity peer) {
     MessageChannel channel = latestChannels.get(peer);
     return channel != null && !channel.hasEnded();
   }
@@ -191,7 +191,7 @@ final class InboundConnections {
   }
 
   private boolean isMember(Identity peer) {
-    return memberKeys.withKey(peer.curveKey()).equals(Optional.of(peer));
+    return memberKeys.findByCurveKey(peer.curveKey()).equals(Optional.of(peer));
   }
 
   /// Processes up to `limit` received messages.
@@ -230,7 +230,7 @@ final class InboundConnections {
       state.drop(DropReason.UNREADABLE);
     }
     Connection connection = connections.get(route);
-    if (limiter != null && memberKeys.withKey(key).isPresent()) {
+    if (limiter != null && memberKeys.findByCurveKey(key).isPresent()) {
       limiter.setLimit(Long.MAX_VALUE); // The peer may have just joined over this connection.
     } else if (limiter != null && connection != null && connection.client != null) {
       limiter.setLimit(ReceiveLimiter.CLIENT_BYTES);
@@ -271,7 +271,7 @@ final class InboundConnections {
       end(connection.channel, "its session begins");
       connection.channel = new MessageChannel(envelope.call().session(), frameSender(route), state);
     }
-    Optional<Identity> member = memberKeys.withKey(connection.key);
+    Optional<Identity> member = memberKeys.findByCurveKey(connection.key);
     if (member.isEmpty()) {
       receiveUnknownPeer(route, connection, envelope);
     } else if (!member.get().node().equals(envelope.sender())) {
@@ -293,7 +293,7 @@ final class InboundConnections {
   /// @return false if the connection doesn't belong to a client
   private boolean receiveClient(Connection connection, Envelope.Addressed envelope) {
     if (connection.client == null && clientService != null) {
-      ClientKey key = clientService.withKey(connection.key).orElse(null);
+      ClientKey key = clientService.findByPublicKey(connection.key).orElse(null);
       if (key == null) {
         return false;
       } else if (!ControlPortAccess.CLIENT.mayConnect(servedClients())) {
@@ -331,7 +331,7 @@ final class InboundConnections {
   /// Rejects all messages except those that a process needs to get its start granted.
   private static Envelope.Addressed beforeSession(Envelope.Addressed envelope) {
     if (envelope instanceof Envelope.Valid valid
-        && !BEFORE_SESSION.contains(valid.message().type())) {
+        && !ALLOWED_BEFORE_SESSION.contains(valid.message().type())) {
       return new Envelope.Refused(
           envelope.sender(),
           envelope.call(),
@@ -389,20 +389,20 @@ final class InboundConnections {
   ///
   /// @return false if this connection is stale
   private boolean takesOver(Bytes route, Connection connection, Identity member, long session) {
-    MessageChannel known = latestChannels.get(member);
-    if (known == connection.channel) {
+    MessageChannel latest = latestChannels.get(member);
+    if (latest == connection.channel) {
       return true;
-    } else if (known == null) {
+    } else if (latest == null) {
       latestChannels.keySet().removeIf(peer -> !isMember(peer));
-    } else if (known.session() > session) {
+    } else if (latest.session() > session) {
       return false;
-    } else if (known.session() == session) {
+    } else if (latest.session() == session) {
       // The peer's ZeroMQ library has reconnected automatically.
-      known.moveTo(frameSender(route));
-      connection.channel = known;
+      latest.moveTo(frameSender(route));
+      connection.channel = latest;
       return true;
     } else {
-      end(known, "it connected again");
+      end(latest, "it connected again");
     }
     latestChannels.put(member, connection.channel);
     return true;

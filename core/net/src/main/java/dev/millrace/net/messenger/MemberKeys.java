@@ -7,7 +7,7 @@ import java.util.Optional;
 /// Tells the messenger which keys belong to cluster members. It is consulted for every message, so
 /// that removals and joins take effect immediately. Must not block.
 public interface MemberKeys {
-  Optional<Identity> withKey(Bytes curveKey);
+  Optional<Identity> findByCurveKey(Bytes curveKey);
 
   /// Whether non-members may connect to send HELLO. This should be false unless a join token is
   /// outstanding, because every connection consumes memory in this process.

@@ -71,7 +71,7 @@ final class MessengerState {
   }
 
   /// Submits a task from another thread to the event loop, like [Inbox#put].
-  boolean inLoop(Runnable task) {
+  boolean submitToLoop(Runnable task) {
     return inbox.put(task);
   }
 

@@ -105,7 +105,7 @@ final class OutboundConnection {
       }
       case NONE -> {}
     }
-    return reconnects.next();
+    return reconnects.nextActionNanos();
   }
 
   /// Opens a new connection, which takes over the requests that haven't been sent yet.
@@ -139,7 +139,7 @@ final class OutboundConnection {
   }
 
   private void lost(String reason) {
-    reconnects.lost(state.now());
+    reconnects.onConnectionLost(state.now());
     close(reason);
   }
 

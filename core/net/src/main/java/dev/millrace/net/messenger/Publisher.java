@@ -49,7 +49,7 @@ final class Publisher {
   }
 
   void publish(Bytes news) {
-    if (admitted.stream().anyMatch(key -> memberKeys.withKey(key).isEmpty())) {
+    if (admitted.stream().anyMatch(key -> memberKeys.findByCurveKey(key).isEmpty())) {
       close(); // ZeroMQ can't close a single connection. The remaining members subscribe again.
     }
     if (socket == null) {

@@ -23,7 +23,8 @@ final class ReceiveLimiters {
 
   /// The limiters by name. The references are weak, so that a limiter lives only as long as its
   /// connection holds it.
-  private final Map<String, WeakReference<ReceiveLimiter>> named = new ConcurrentHashMap<>();
+  private final Map<String, WeakReference<ReceiveLimiter>> limitersByDomain =
+      new ConcurrentHashMap<>();
 
   private long count;
 
@@ -43,15 +44,15 @@ final class ReceiveLimiters {
   }
 
   private void announce(String name, ReceiveLimiter limiter) {
-    if (named.put(name, new WeakReference<>(limiter)) == null) {
-      named.values().removeIf(other -> other.refersTo(null));
+    if (limitersByDomain.put(name, new WeakReference<>(limiter)) == null) {
+      limitersByDomain.values().removeIf(other -> other.refersTo(null));
     }
     socket.setSocketOpt(ZMQ.ZMQ_ZAP_DOMAIN, name);
   }
 
   /// Returns the limiter of a ZAP domain, or null when its connection has gone.
   @Nullable ReceiveLimiter named(String domain) {
-    WeakReference<ReceiveLimiter> limiter = named.get(domain);
+    WeakReference<ReceiveLimiter> limiter = limitersByDomain.get(domain);
     return limiter == null ? null : limiter.get();
   }
 }

@@ -76,9 +76,9 @@ final class ReconnectPolicy {
     return state instanceof State.Open;
   }
 
-  /// Returns what to do. Call it at the time [#next], or earlier.
+  /// Returns what to do. Call it at the time [#nextActionNanos], or earlier.
   Step step(long now) {
-    if (next() - now > 0) {
+    if (nextActionNanos() - now > 0) {
       return Step.NONE;
     }
     return switch (state) {
@@ -109,7 +109,7 @@ final class ReconnectPolicy {
   }
 
   /// The time at which the next action is due. Only its difference from other times is meaningful.
-  long next() {
+  long nextActionNanos() {
     return switch (state) {
       case State.Down(long until, _) -> until;
       case State.Opening(long since, int failures, int tries, boolean greeted) ->
@@ -139,7 +139,7 @@ final class ReconnectPolicy {
   }
 
   /// Records that the connection was lost or refused.
-  void lost(long now) {
+  void onConnectionLost(long now) {
     state = down(now, state instanceof State.Opening opening ? opening.failures() : 0);
   }
 

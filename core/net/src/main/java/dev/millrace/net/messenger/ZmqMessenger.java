@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// and otherwise the peer's inbound connection. See decision 23.
 public final class ZmqMessenger implements Messenger {
   /// The timeout for a message whose response nobody waits for.
-  private static final Duration TELL_WITHIN = Duration.ofSeconds(10);
+  private static final Duration ONE_WAY_TIMEOUT = Duration.ofSeconds(10);
 
   /// How many messages are read from one socket before the others get a turn.
   private static final int BATCH = 256;
@@ -136,7 +136,7 @@ public final class ZmqMessenger implements Messenger {
   /// Assigns a generation (the number that the cluster gives each start of a node) to a process
   /// that started with [LocalIdentity#NOT_GRANTED]. Its connections stay open and start their
   /// sessions. Requests that are awaiting a response fail.
-  public void granted(int generation) {
+  public void assignGeneration(int generation) {
     inbox.put(() -> {
       nextSession = LocalIdentity.firstSession(generation);
       outboundConnections.values().forEach(OutboundConnection::beginSession);
@@ -145,7 +145,7 @@ public final class ZmqMessenger implements Messenger {
 
   /// Reports that a peer has been heard from through another channel, so that a silent connection
   /// to it is replaced immediately.
-  public void isBack(Identity peer) {
+  public void notePeerIsBack(Identity peer) {
     inbox.put(() -> {
       OutboundConnection outbound = outboundConnections.get(peer);
       if (outbound != null) {
@@ -206,7 +206,7 @@ public final class ZmqMessenger implements Messenger {
 
   @Override
   public void sendOneWay(Identity peer, Message message) {
-    send(peer, new PendingRequest(message, clock.nanoTime() + TELL_WITHIN.toNanos()));
+    send(peer, new PendingRequest(message, clock.nanoTime() + ONE_WAY_TIMEOUT.toNanos()));
   }
 
   private void send(Identity peer, PendingRequest pendingRequest) {
@@ -217,7 +217,8 @@ public final class ZmqMessenger implements Messenger {
 
   private void call(Identity peer, PendingRequest pendingRequest) {
     OutboundConnection outbound = outboundConnections.get(peer);
-    if (outbound != null && (outbound.isOpen() || inbound == null || !inbound.reaches(peer))) {
+    if (outbound != null
+        && (outbound.isOpen() || inbound == null || !inbound.isConnectedTo(peer))) {
       outbound.sendRequest(pendingRequest);
     } else if (inbound != null) {
       inbound.sendRequest(peer, pendingRequest);

@@ -70,8 +70,8 @@ final class HttpCall {
 
   private HttpConnection connect(ConnectionPool connections) throws IOException {
     HttpConnection connection = connections.connect(timeLeft());
-    try (var _ = connection.limit(timeLeft())) {
-      connection.offerCalls(DataPort.CALLS, HOST);
+    try (var _ = connection.startTimeout(timeLeft())) {
+      connection.requestCallUpgrade(DataPort.CALLS, HOST);
       return connection;
     } catch (IOException | RuntimeException e) {
       connections.discard(connection);
@@ -94,7 +94,7 @@ final class HttpCall {
       throws IOException {
     boolean sentBefore = sent;
     boolean keep = false;
-    ConnectionTimeout limit = connection.limit(timeLeft());
+    ConnectionTimeout limit = connection.startTimeout(timeLeft());
     try {
       sent = true;
       HttpReply response =

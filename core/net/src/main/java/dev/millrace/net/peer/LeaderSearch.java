@@ -66,7 +66,7 @@ public final class LeaderSearch {
     boolean mayHaveExecuted = false;
     while (clock.nanoTime() - endNanos < 0) {
       ClusterMap map = view.map();
-      Optional<Member> partitionedLeader = cutOffFrom(map);
+      Optional<Member> partitionedLeader = findPartitionedLeader(map);
       for (NodeId master : inOrder(map)) {
         long startNanos = clock.nanoTime();
         long leftNanos = endNanos - startNanos;
@@ -87,7 +87,7 @@ public final class LeaderSearch {
             mayHaveExecuted = true;
             timeoutNanos = Math.min(timeoutNanos + clock.nanoTime() - startNanos, within.toNanos());
           } else if (e.code() != ErrorCode.NOT_LEADER && e.code() != ErrorCode.UNAVAILABLE) {
-            throw mayHaveExecuted ? stillInDoubt(e) : e;
+            throw mayHaveExecuted ? errorAfterTimedOutAttempt(e) : e;
           }
           // Skip an unresponsive master for as long as this attempt took, which gives the others
           // time to elect a leader.
@@ -116,7 +116,7 @@ public final class LeaderSearch {
   /// Returns the leader if it is working but this node is partitioned from it. No election will fix
   /// that, so the call fails without waiting. The map reveals this case, because only a running
   /// leader can have marked this node as silent.
-  private Optional<Member> cutOffFrom(ClusterMap map) {
+  private Optional<Member> findPartitionedLeader(ClusterMap map) {
     return map.member(view.self())
         .filter(own -> own.liveness() != Liveness.OPEN && own.generation() == view.generation())
         .flatMap(_ -> map.leader())
@@ -131,8 +131,8 @@ public final class LeaderSearch {
   /// Returns the error to throw if an earlier attempt timed out and may have been executed. The
   /// error becomes TIMEOUT, unless it rejects the request itself, in which case the earlier attempt
   /// must have been rejected too.
-  private static MillraceException stillInDoubt(MillraceException failure) {
-    return CatalogMaster.isOutcome(failure) || failure.code() == ErrorCode.INTERRUPTED
+  private static MillraceException errorAfterTimedOutAttempt(MillraceException failure) {
+    return CatalogMaster.isFinalOutcome(failure) || failure.code() == ErrorCode.INTERRUPTED
         ? failure
         : new MillraceException(ErrorCode.TIMEOUT, String.valueOf(failure.getMessage()), failure);
   }

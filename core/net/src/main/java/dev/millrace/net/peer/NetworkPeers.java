@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 /// itself runs on the caller's thread. Thread-safe.
 public final class NetworkPeers implements Peers {
   private final ClusterView view;
-  private final Procedures own;
+  private final Procedures localProcedures;
   private final DataConnections connections;
   private final Supplier<Messenger> messenger;
   private final LeaderSearch search;
@@ -30,11 +30,11 @@ public final class NetworkPeers implements Peers {
   ///   is started later
   public NetworkPeers(
       ClusterView view,
-      Procedures own,
+      Procedures localProcedures,
       DataConnections connections,
       Supplier<Messenger> messenger) {
     this.view = view;
-    this.own = own;
+    this.localProcedures = localProcedures;
     this.connections = connections;
     this.messenger = messenger;
     this.search = new LeaderSearch(view);
@@ -45,16 +45,16 @@ public final class NetworkPeers implements Peers {
     try {
       return procedure
           .response()
-          .read(carry(node, procedure, procedure.request().write(request), within));
+          .read(send(node, procedure, procedure.request().write(request), within));
     } finally {
       ReadScope.expire(); // The other node may know of newer writes.
     }
   }
 
-  private byte[] carry(NodeId node, Procedure<?, ?> procedure, byte[] request, Duration within) {
+  private byte[] send(NodeId node, Procedure<?, ?> procedure, byte[] request, Duration within) {
     Service.Port port = procedure.service().port();
     if (node.equals(view.self())) {
-      return own.handle(node, port, procedure.path(), request);
+      return localProcedures.handle(node, port, procedure.path(), request);
     }
     ClusterMap map = view.map();
     Member member =

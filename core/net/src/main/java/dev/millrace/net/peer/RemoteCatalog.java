@@ -104,19 +104,19 @@ public final class RemoteCatalog implements Catalog {
       permissionCheck.accept(call);
       return switch (call) {
         case CallCodec.Call.Execution(CommandId id, CatalogCommand<?> command) ->
-            execution(master, id, command);
-        case CallCodec.Call.Read(CatalogQuery<?> query) -> question(master, query, barrier);
+            handleCommand(master, id, command);
+        case CallCodec.Call.Read(CatalogQuery<?> query) -> handleQuery(master, query, barrier);
       };
     } catch (MillraceException e) {
       if (e.code().kind() != ErrorCode.Kind.USER) {
         throw e;
       }
-      return CallCodec.response(e, barrier);
+      return CallCodec.encodeResponse(e, barrier);
     }
   }
 
-  private <R> byte[] execution(CatalogMaster master, CommandId id, CatalogCommand<R> command) {
-    return CallCodec.response(command, executeHere(master, id, command, TIMEOUT));
+  private <R> byte[] handleCommand(CatalogMaster master, CommandId id, CatalogCommand<R> command) {
+    return CallCodec.encodeResponse(command, executeHere(master, id, command, TIMEOUT));
   }
 
   private <R> R executeHere(
@@ -133,9 +133,9 @@ public final class RemoteCatalog implements Catalog {
     return commandsServed.get();
   }
 
-  private static <R> byte[] question(
+  private static <R> byte[] handleQuery(
       CatalogMaster master, CatalogQuery<R> query, ReadBarrier barrier) {
-    return CallCodec.response(query, master.query(query, barrier), barrier);
+    return CallCodec.encodeResponse(query, master.query(query, barrier), barrier);
   }
 
   @Override
@@ -207,14 +207,14 @@ public final class RemoteCatalog implements Catalog {
       return forCommands.call(
           atMost,
           (master, within) -> {
-            CatalogMaster here = here(master);
+            CatalogMaster here = localMasterIfSelf(master);
             return here != null
                 ? executeHere(here, id, command, within)
                 : CallCodec.readResponse(
                     command,
                     send(
                         master,
-                        CallCodec.call(id, command),
+                        CallCodec.encodeCall(id, command),
                         within,
                         CommandSender.isUpload(command)));
           });
@@ -231,11 +231,13 @@ public final class RemoteCatalog implements Catalog {
         return forQueries.call(
             TIMEOUT,
             (master, within) -> {
-              CatalogMaster here = here(master);
+              CatalogMaster here = localMasterIfSelf(master);
               return here != null
                   ? here.query(query, barrier)
                   : CallCodec.readResponse(
-                      query, send(master, CallCodec.call(query, barrier), within, false), barrier);
+                      query,
+                      send(master, CallCodec.encodeCall(query, barrier), within, false),
+                      barrier);
             });
       } catch (MillraceException e) {
         // A query changes nothing, so report UNAVAILABLE, which is safe to retry, instead of
@@ -244,7 +246,7 @@ public final class RemoteCatalog implements Catalog {
       }
     }
 
-    private @Nullable CatalogMaster here(NodeId master) {
+    private @Nullable CatalogMaster localMasterIfSelf(NodeId master) {
       return master.equals(view.self()) ? localMaster : null;
     }
 

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// correctly signed responses are trusted, and any other response is reported as UNAVAILABLE. Not
 /// thread-safe.
 final class ChunkRequest {
-  private static final int FAILURE_BYTES = (int) (16 * ByteUnits.KIB);
+  private static final int MAX_ERROR_BODY_BYTES = (int) (16 * ByteUnits.KIB);
 
   /// There are three reasons for an immediate retry: an idle connection was closed, the token was
   /// rejected, or the node requires TLS.
@@ -55,7 +55,7 @@ final class ChunkRequest {
   private final Operation operation;
   private final ChunkId id;
   private final String detail;
-  private byte[] head = NOTHING;
+  private byte[] bodyPrefix = NOTHING;
   private List<EncryptedChunk> chunks = List.of();
   private @Nullable StreamBody stream;
   private byte[] target = NOTHING;
@@ -65,7 +65,7 @@ final class ChunkRequest {
   private boolean canRetry;
 
   private boolean timedOut;
-  private int refusals;
+  private int tokenRejections;
 
   /// Whether this try has written all of [#chunks].
   private volatile boolean bodySent;
@@ -86,7 +86,7 @@ final class ChunkRequest {
 
   /// Sends `first`, followed by the chunks' encrypted frames.
   void send(byte[] first, List<EncryptedChunk> then) {
-    head = first;
+    bodyPrefix = first;
     chunks = then;
     executeWithRetries();
   }
@@ -114,7 +114,7 @@ final class ChunkRequest {
 
   private SignedSummary.OfResponse executeWithRetries() {
     for (int tries = 1; ; tries++) {
-      if (refusals > 1) {
+      if (tokenRejections > 1) {
         Waits.pause("chunk " + id, TOKEN_RETRY_PAUSE);
       }
       Grant grant = connections.grants.grant(connections.node, operation, id, context.epoch());
@@ -139,26 +139,27 @@ final class ChunkRequest {
     HttpConnection idle = reuse ? pool.takeIdle(true) : null;
     canRetry = idle != null;
     HttpConnection connection = idle != null ? idle : pool.connect(context.timeLeft());
-    ConnectionTimeout limit = connection.limit(context::timeLeft);
+    ConnectionTimeout limit = connection.startTimeout(context::timeLeft);
     boolean reusable = false;
     Thread sender = null;
     bodySent = chunks.isEmpty();
     try {
-      SignedSummary.OfRequest asked = summarizeRequest();
-      writeHead(connection, asked, grant);
-      if (asked.bodyBytes() > SHORT_BODY_BYTES) {
+      SignedSummary.OfRequest requestSummary = summarizeRequest();
+      writeHead(connection, requestSummary, grant);
+      if (requestSummary.bodyBytes() > SHORT_BODY_BYTES) {
         sender = Thread.ofVirtual().name("millrace-body").start(() -> writeChunks(connection));
       } else {
         writeChunks(connection);
       }
-      HttpReply response = awaitResponse(connection, asked, grant);
-      SignedSummary.OfResponse told = verifyResponse(response, asked.nonce(), grant);
+      HttpReply response = awaitResponse(connection, requestSummary, grant);
+      SignedSummary.OfResponse responseSummary =
+          verifyResponse(response, requestSummary.nonce(), grant);
       reusable = response.keepsConnection() && (stream == null || stream.isSent());
-      return told;
+      return responseSummary;
     } catch (IOException e) {
       if (!bodySent && !canRetry) {
         onTokenRejected(); // A node that refuses the token closes the connection without taking the
-                           // body.
+        // body.
       }
       throw e;
     } finally {
@@ -187,16 +188,22 @@ final class ChunkRequest {
           case WRITE -> "PUT";
           case DELETE -> "DELETE";
         };
-    int length = head.length + chunks.stream().mapToInt(EncryptedChunk::encryptedBytes).sum();
+    int length = bodyPrefix.length + chunks.stream().mapToInt(EncryptedChunk::encryptedBytes).sum();
     return new SignedSummary.OfRequest(
-        method, id, detail, length, ChunkHttp.crc(head, chunks), connections.nonces.nextLong());
+        method,
+        id,
+        detail,
+        length,
+        ChunkHttp.crc(bodyPrefix, chunks),
+        connections.nonces.nextLong());
   }
 
-  private void writeHead(HttpConnection connection, SignedSummary.OfRequest asked, Grant grant)
+  private void writeHead(
+      HttpConnection connection, SignedSummary.OfRequest requestSummary, Grant grant)
       throws IOException {
     Map<String, String> fields = new HashMap<>();
     if (stream == null) {
-      fields.put("Content-Length", Long.toString(asked.bodyBytes()));
+      fields.put("Content-Length", Long.toString(requestSummary.bodyBytes()));
     } else {
       fields.put("Transfer-Encoding", "chunked");
     }
@@ -204,9 +211,9 @@ final class ChunkRequest {
         ChunkHttp.TOKEN,
         Base64.getUrlEncoder().withoutPadding().encodeToString(grant.token().toArray()));
     fields.put(ChunkHttp.DETAIL, detail);
-    fields.put(ChunkHttp.CRC, HexFormat.of().toHexDigits(asked.crc()));
-    fields.put(ChunkHttp.NONCE, Text.hex(asked.nonce()));
-    fields.put(ChunkHttp.PROOF, asked.proof(grant));
+    fields.put(ChunkHttp.CRC, HexFormat.of().toHexDigits(requestSummary.crc()));
+    fields.put(ChunkHttp.NONCE, Text.hex(requestSummary.nonce()));
+    fields.put(ChunkHttp.PROOF, requestSummary.proof(grant));
     if (operation == Operation.WRITE) {
       fields.put(ChunkHttp.PROGRESS, "1");
     }
@@ -214,10 +221,10 @@ final class ChunkRequest {
       fields.put(ChunkHttp.REPAIR, "1");
     }
     connection.send(
-        new Call(asked.method(), ChunkHttp.PATH + id, fields),
+        new Call(requestSummary.method(), ChunkHttp.PATH + id, fields),
         "Host: millrace\r\n",
-        head,
-        head.length);
+        bodyPrefix,
+        bodyPrefix.length);
   }
 
   private void writeChunks(HttpConnection connection) {
@@ -237,29 +244,30 @@ final class ChunkRequest {
   }
 
   private HttpReply awaitResponse(
-      HttpConnection connection, SignedSummary.OfRequest asked, Grant grant) throws IOException {
+      HttpConnection connection, SignedSummary.OfRequest requestSummary, Grant grant)
+      throws IOException {
     while (true) {
-      HttpReply response = connection.receive(asked.method());
+      HttpReply response = connection.receive(requestSummary.method());
       canRetry = false;
       context.progress().recordProgress();
       if (response.status() >= ChunkHttp.OK) {
         return response;
       }
       if (stream != null && ChunkHttp.ACCEPTED.equals(response.headers().get(ChunkHttp.PROGRESS))) {
-        stream.begin(connection, asked, grant);
+        stream.begin(connection, requestSummary, grant);
       }
     }
   }
 
   private void onTokenRejected() {
     connections.grants.refused(connections.node, operation, id, context.epoch());
-    refusals++;
+    tokenRejections++;
     canRetry = true;
   }
 
   private SignedSummary.OfResponse verifyResponse(HttpReply response, long nonce, Grant grant)
       throws IOException {
-    byte[] bytes = response.failed() ? new byte[FAILURE_BYTES] : target;
+    byte[] bytes = response.failed() ? new byte[MAX_ERROR_BODY_BYTES] : target;
     int length = 0;
     for (int count; (count = response.body().read(bytes, length, bytes.length - length)) > 0; ) {
       length += count;
@@ -270,19 +278,20 @@ final class ChunkRequest {
     }
     String responseDetail = response.headers().getOrDefault(ChunkHttp.DETAIL, ChunkHttp.NO_DETAIL);
     boolean forwarded = !response.failed() && detail.startsWith(ChunkHttp.FORWARD);
-    SignedSummary.OfResponse told =
+    SignedSummary.OfResponse responseSummary =
         new SignedSummary.OfResponse(
             response.status(),
             responseDetail,
             length,
             forwarded ? 0 : Crc.of(bytes, 0, length),
             nonce);
-    boolean proven = told.isProven(grant, response.headers().getOrDefault(ChunkHttp.PROOF, ""));
+    boolean proven =
+        responseSummary.isProven(grant, response.headers().getOrDefault(ChunkHttp.PROOF, ""));
     if (!response.failed()) {
       if (!proven) {
         throw new IOException("its response is not proven");
       }
-      return told;
+      return responseSummary;
     }
     MillraceException failure = Failure.read(Arrays.copyOf(bytes, length));
     if (response.status() == ChunkHttp.UNAUTHORIZED) {

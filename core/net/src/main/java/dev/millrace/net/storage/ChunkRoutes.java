@@ -165,27 +165,28 @@ public final class ChunkRoutes implements HttpHandler {
     Bytes token;
     SignedSummary.OfRequest requestSummary;
     try {
-      token = Bytes.copyOf(Base64.getUrlDecoder().decode(field(exchange, ChunkHttp.TOKEN)));
+      token =
+          Bytes.copyOf(Base64.getUrlDecoder().decode(requiredHeader(exchange, ChunkHttp.TOKEN)));
       requestSummary =
           new SignedSummary.OfRequest(
               exchange.method(),
               ChunkId.parse(exchange.path().substring(ChunkHttp.PATH.length())),
-              field(exchange, ChunkHttp.DETAIL),
+              requiredHeader(exchange, ChunkHttp.DETAIL),
               exchange.bodyBytes().orElse(0),
-              HexFormat.fromHexDigits(field(exchange, ChunkHttp.CRC)),
-              HexFormat.fromHexDigitsToLong(field(exchange, ChunkHttp.NONCE)));
+              HexFormat.fromHexDigits(requiredHeader(exchange, ChunkHttp.CRC)),
+              HexFormat.fromHexDigitsToLong(requiredHeader(exchange, ChunkHttp.NONCE)));
     } catch (IllegalArgumentException _) {
       throw ChunkGuard.invalidTokenError("it can't be read");
     }
     ChunkGuard.Admitted admitted =
-        guard.admit(requestSummary, token, field(exchange, ChunkHttp.PROOF));
+        guard.admit(requestSummary, token, requiredHeader(exchange, ChunkHttp.PROOF));
     if (view.map().member(admitted.token().client()).isEmpty()) {
       throw ChunkGuard.invalidTokenError("made for a node that is not a member");
     }
     return new Request(exchange, requestSummary, admitted);
   }
 
-  private static String field(Exchange exchange, String name) {
+  private static String requiredHeader(Exchange exchange, String name) {
     return exchange
         .header(name)
         .orElseThrow(() -> ChunkGuard.invalidTokenError(name + " is missing"));
@@ -206,7 +207,7 @@ public final class ChunkRoutes implements HttpHandler {
     private final ChunkGuard.Admitted admitted;
     private final ChunkContext context;
     private final ProgressReports reports;
-    private boolean bodyTaken;
+    private boolean bodyConsumed;
     private boolean responded;
 
     Request(
@@ -262,7 +263,7 @@ public final class ChunkRoutes implements HttpHandler {
       }
       try (DiskAdmission.Permit permit = acquirePutPermit(EncryptedChunk.frameCount(plainBytes))) {
         byte[] buffer = permit.buffer;
-        bodyTaken = true;
+        bodyConsumed = true;
         Bytes recovery = Bytes.copyOf(reports.body().readNBytes((int) recoveryBytes));
         int count = reports.body().readNBytes(buffer, 0, encryptedBytes);
         EncryptedChunk chunk =
@@ -292,7 +293,7 @@ public final class ChunkRoutes implements HttpHandler {
       boolean stored = false;
       if (permit.isPresent()) {
         try (DiskAdmission.Permit held = permit.get()) {
-          bodyTaken = true;
+          bodyConsumed = true;
           stored = streams.receive(requestSummary, admitted, detail, reports, held.buffer);
         } catch (IOException e) {
           throw incomplete(e);
@@ -325,7 +326,7 @@ public final class ChunkRoutes implements HttpHandler {
           admission
               .admitBatch(volume, (int) requestSummary.bodyBytes(), reports::reportIfDue)
               .orElseThrow(ChunkRoutes.this::tooBusy)) {
-        bodyTaken = true;
+        bodyConsumed = true;
         Optional<ChunkBatch> batch =
             ChunkBatch.read(reports.body(), volume, count, requestSummary.bodyBytes())
                 .filter(read -> ChunkHttp.crc(read.table(), read.chunks()) == requestSummary.crc());
@@ -409,7 +410,7 @@ public final class ChunkRoutes implements HttpHandler {
     /// Sends an error response. The request body is consumed first, because the client reads no
     /// response until it has sent the whole body.
     void refuse(int status, MillraceException failure) {
-      if (!bodyTaken) {
+      if (!bodyConsumed) {
         try {
           exchange.body().skipNBytes(requestSummary.bodyBytes());
         } catch (IOException e) {

@@ -179,7 +179,7 @@ final class ChunkStreams {
   /// Returns the client for the source that the writer named, provided that the leader lists the
   /// source as another member of the volume.
   private RemoteChunks verifiedSource(NodeId source, Opening volumeEpoch) {
-    List<NodeId> known =
+    List<NodeId> volumeMembers =
         members
             .get(volumeEpoch)
             .orElseGet(() ->
@@ -187,8 +187,8 @@ final class ChunkStreams {
                     .callLeader(VolumeCalls.ROW, volumeEpoch.volume(), LeaseAndTokenService.TIMEOUT)
                     .map(Volume::members)
                     .orElse(List.of()));
-    members.put(volumeEpoch, known);
-    if (known.contains(source)
+    members.put(volumeEpoch, volumeMembers);
+    if (volumeMembers.contains(source)
         && !source.equals(chunks.node())
         && others.chunks(source) instanceof RemoteChunks remote) {
       return remote;

@@ -72,9 +72,9 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
                 new MillraceException(
                     ErrorCode.UNAVAILABLE,
                     "node " + node.brief() + ": not in the cluster map: see 'millrace nodes'")),
-        start ->
+        cacheKey ->
             new RemoteChunks(
-                node, start.address(), grants, Optional.of(connections.context(node)), tls));
+                node, cacheKey.address(), grants, Optional.of(connections.context(node)), tls));
   }
 
   private boolean isLocal(NodeId node) {
@@ -156,8 +156,9 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
   /// Closes the connections to nodes that have restarted, moved or left, or whose `tooSlow` flag
   /// has changed.
   private void closeStaleConnections() {
-    remote.forEach((start, chunks) -> {
-      if (!connectionKey(start.node()).equals(Optional.of(start)) && remote.remove(start, chunks)) {
+    remote.forEach((cacheKey, chunks) -> {
+      if (!connectionKey(cacheKey.node()).equals(Optional.of(cacheKey))
+          && remote.remove(cacheKey, chunks)) {
         chunks.close();
       }
     });

@@ -34,7 +34,7 @@ public final class DiskAdmission {
   /// a second call, in which the next node in the replication chain fetches the chunk.
   private static final int MAX_EARLY_CALLS = MAX_CALLS / 2;
 
-  private static final long RECENT_NANOS = 2 * TIMEOUT.toNanos();
+  private static final long RECENT_ARRIVAL_NANOS = 2 * TIMEOUT.toNanos();
   private static final byte[] NO_BUFFER = {};
 
   /// Maps a node's volumes to its disks. Must not block.
@@ -69,7 +69,7 @@ public final class DiskAdmission {
   private final Map<DiskId, Semaphore> shares = new ConcurrentHashMap<>();
   private final AtomicInteger waitingPuts = new AtomicInteger();
   private final AtomicInteger earlyCalls = new AtomicInteger();
-  private volatile long lastArrivalNanos = Clock.system().nanoTime() - RECENT_NANOS;
+  private volatile long lastArrivalNanos = Clock.system().nanoTime() - RECENT_ARRIVAL_NANOS;
 
   /// @param pool holds the bytes of all calls
   public DiskAdmission(BufferPool pool, Layout layout) {
@@ -114,7 +114,8 @@ public final class DiskAdmission {
   /// @param reportProgress called every 1.5 s during such a wait
   Optional<Permit> admitPut(VolumeId volume, int frames, Runnable reportProgress) {
     Optional<Permit> permit = admit(volume, true, frames);
-    while (permit.isEmpty() && Clock.system().nanoTime() - lastArrivalNanos < RECENT_NANOS) {
+    while (permit.isEmpty()
+        && Clock.system().nanoTime() - lastArrivalNanos < RECENT_ARRIVAL_NANOS) {
       reportProgress.run();
       waitingPuts.incrementAndGet();
       try {

@@ -30,9 +30,9 @@ final class LeaderGrants implements Grants {
   public Grant grant(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
     ChunkUse use = use(node, operation, chunk, epoch);
     long now = Clock.system().nanoTime();
-    Optional<CachedGrant> known = cachedGrants.get(use);
-    if (known.isPresent() && now - known.get().askedNanos() < LIFETIME.toNanos() / 2) {
-      return known.get().grant();
+    Optional<CachedGrant> cached = cachedGrants.get(use);
+    if (cached.isPresent() && now - cached.get().askedNanos() < LIFETIME.toNanos() / 2) {
+      return cached.get().grant();
     }
     Grant fresh = fetch(List.of(use)).getFirst();
     cachedGrants.put(use, new CachedGrant(fresh, now));
@@ -52,6 +52,7 @@ final class LeaderGrants implements Grants {
   private static ChunkUse use(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
     return new ChunkUse(
         node,
-        Access.toAll(operation, chunk.volume(), operation == Access.Operation.WRITE ? epoch : 0));
+        Access.toAllChunks(
+            operation, chunk.volume(), operation == Access.Operation.WRITE ? epoch : 0));
   }
 }

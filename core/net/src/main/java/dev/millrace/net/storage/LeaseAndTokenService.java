@@ -133,7 +133,7 @@ public final class LeaseAndTokenService implements Registration {
     LostChunks losses = leases.losses();
     return new TransferCalls.ShortfallResponse(
         leases.shortfall(request.policy(), request.volumes()),
-        losses.among(request.chunks()),
+        losses.lostAmong(request.chunks()),
         // `anyMayBeLost` examines every volume, so call it only for a request that names no volumes
         // or chunks. Other requests get `true`.
         !request.volumes().isEmpty() || !request.chunks().isEmpty() || losses.anyMayBeLost());
@@ -145,7 +145,7 @@ public final class LeaseAndTokenService implements Registration {
   }
 
   private Done report(TransferCalls.WriteFailure failure) {
-    leases.report(
+    leases.reportFailure(
         new VolumeLease(failure.volume(), clock.nanoTime(), Optional.empty(), OptionalLong.empty()),
         failure.member(),
         failure.reason());

@@ -49,8 +49,8 @@ public final class RemoteLeases implements VolumeLeases {
   /// next one.
   private static final Duration SHARED_FOR = Duration.ofMillis(250);
 
-  private static final long RENEWAL_MILLIS = 1000;
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final long MAX_RENEWAL_WAIT_MILLIS = 1000;
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
   private record Slot(StoragePolicy policy, int number) {}
@@ -62,7 +62,7 @@ public final class RemoteLeases implements VolumeLeases {
   private final Clock clock;
   private final Map<Slot, CachedLease> cachedLeases = new ConcurrentHashMap<>();
   private final Map<Slot, CompletableFuture<Done>> renewals = new ConcurrentHashMap<>();
-  private final AtomicInteger turn = new AtomicInteger();
+  private final AtomicInteger rotationCounter = new AtomicInteger();
 
   /// Creates an empty cache, whose leases age according to `clock`.
   public RemoteLeases(ClusterView view, Peers peers, Clock clock) {
@@ -73,8 +73,8 @@ public final class RemoteLeases implements VolumeLeases {
 
   @Override
   public VolumeLease open(StoragePolicy policy, Set<NodeId> avoid) {
-    Slot slot = slot(policy, turn.getAndIncrement());
-    return kept(slot, avoid).orElseGet(() -> renew(slot, avoid));
+    Slot slot = slot(policy, rotationCounter.getAndIncrement());
+    return validCachedLease(slot, avoid).orElseGet(() -> renew(slot, avoid));
   }
 
   /// Gives concurrent callers the same cached lease. If each asked the leader, they would get
@@ -82,48 +82,48 @@ public final class RemoteLeases implements VolumeLeases {
   @Override
   public VolumeLease openShared(StoragePolicy policy, Set<NodeId> avoid) {
     Slot slot = slot(policy, clock.nanoTime() / SHARED_FOR.toNanos());
-    return kept(slot, avoid).orElseGet(() -> renewShared(slot, avoid));
+    return validCachedLease(slot, avoid).orElseGet(() -> renewShared(slot, avoid));
   }
 
   private static Slot slot(StoragePolicy policy, long number) {
     return new Slot(policy, Math.floorMod(number, CACHED_LEASES_PER_POLICY));
   }
 
-  private Optional<VolumeLease> kept(Slot slot, Set<NodeId> avoid) {
+  private Optional<VolumeLease> validCachedLease(Slot slot, Set<NodeId> avoid) {
     return Optional.ofNullable(cachedLeases.get(slot))
-        .filter(known -> known.mapEpoch() == view.map().epoch())
-        .filter(known ->
-            clock.nanoTime() - known.askedNanos() < clock.stretch(CACHE_LIFETIME).toNanos())
+        .filter(cached -> cached.mapEpoch() == view.map().epoch())
+        .filter(cached ->
+            clock.nanoTime() - cached.askedNanos() < clock.stretch(CACHE_LIFETIME).toNanos())
         .map(CachedLease::lease)
         .filter(lease -> Collections.disjoint(avoid, lease.volume().members()));
   }
 
   /// Renews a lease, or waits for a renewal that is already in progress, unless that renewal hangs.
   private VolumeLease renewShared(Slot slot, Set<NodeId> avoid) {
-    var own = new CompletableFuture<Done>();
-    CompletableFuture<Done> earlier = renewals.putIfAbsent(slot, own);
+    var thisRenewal = new CompletableFuture<Done>();
+    CompletableFuture<Done> earlier = renewals.putIfAbsent(slot, thisRenewal);
     try {
       if (earlier != null) {
-        earlier.completeOnTimeout(Done.DONE, RENEWAL_MILLIS, TimeUnit.MILLISECONDS).join();
+        earlier.completeOnTimeout(Done.DONE, MAX_RENEWAL_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
       }
-      return kept(slot, avoid).orElseGet(() -> renew(slot, avoid));
+      return validCachedLease(slot, avoid).orElseGet(() -> renew(slot, avoid));
     } finally {
-      renewals.remove(slot, own);
-      own.complete(Done.DONE);
+      renewals.remove(slot, thisRenewal);
+      thisRenewal.complete(Done.DONE);
     }
   }
 
   private VolumeLease renew(Slot slot, Set<NodeId> avoid) {
     long now = clock.nanoTime();
     long mapEpoch = view.map().epoch();
-    VolumeLease lease = ask(new TransferCalls.LeaseRequest(slot.policy(), avoid));
+    VolumeLease lease = requestLease(new TransferCalls.LeaseRequest(slot.policy(), avoid));
     cachedLeases.put(slot, new CachedLease(lease, mapEpoch, now));
     return lease;
   }
 
   /// Requests a lease, retrying until a volume is writable. A new leader has none until it has
   /// heard from the nodes.
-  private VolumeLease ask(TransferCalls.LeaseRequest request) {
+  private VolumeLease requestLease(TransferCalls.LeaseRequest request) {
     long endNanos = clock.paced().nanoTime() + LeaseAndTokenService.TIMEOUT.toNanos();
     while (true) {
       LeaseResponse leaseResponse =
@@ -138,12 +138,12 @@ public final class RemoteLeases implements VolumeLeases {
       if (clock.paced().nanoTime() - endNanos >= 0) {
         throw new MillraceException(ErrorCode.UNAVAILABLE, leaseResponse.reason());
       }
-      Waits.pause("write", PAUSE);
+      Waits.pause("write", RETRY_PAUSE);
     }
   }
 
   @Override
-  public void report(VolumeLease lease, NodeId member, ErrorCode reason) {
+  public void reportFailure(VolumeLease lease, NodeId member, ErrorCode reason) {
     try {
       peers.callLeader(
           TransferCalls.WRITE_FAILED,
@@ -153,7 +153,7 @@ public final class RemoteLeases implements VolumeLeases {
       LOG.info(
           "event=report-not-sent volume={} reason=\"{}\"", lease.volume().id(), e.getMessage());
     }
-    cachedLeases.values().removeIf(known -> known.lease().volume().members().contains(member));
+    cachedLeases.values().removeIf(cached -> cached.lease().volume().members().contains(member));
   }
 
   @Override
@@ -178,7 +178,7 @@ public final class RemoteLeases implements VolumeLeases {
       }
 
       @Override
-      public Set<ChunkId> among(List<Extent> chunks) {
+      public Set<ChunkId> lostAmong(List<Extent> chunks) {
         return chunks.stream()
             .gather(Gatherers.windowFixed(CHUNKS_PER_CALL))
             .flatMap(part -> askForShortfall(StoragePolicy.AUTO, Set.of(), part).lost().stream())

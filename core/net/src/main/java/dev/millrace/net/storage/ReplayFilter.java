@@ -45,8 +45,8 @@ final class ReplayFilter {
     RETIRED
   }
 
-  private final int mostNonces;
-  private final int mostTokens;
+  private final int maxNonces;
+  private final int maxTokens;
   private final LongSupplier leaderMillis;
   private final Clock clock;
   private final long startNanos;
@@ -69,10 +69,10 @@ final class ReplayFilter {
   @GuardedBy("this")
   private long startMillis = Long.MAX_VALUE;
 
-  ReplayFilter(int mostNonces, int mostTokens, LongSupplier leaderMillis, Clock clock) {
-    Check.that(mostNonces > mostTokens, "%d nonces for %d tokens", mostNonces, mostTokens);
-    this.mostNonces = mostNonces;
-    this.mostTokens = mostTokens;
+  ReplayFilter(int maxNonces, int maxTokens, LongSupplier leaderMillis, Clock clock) {
+    Check.that(maxNonces > maxTokens, "%d nonces for %d tokens", maxNonces, maxTokens);
+    this.maxNonces = maxNonces;
+    this.maxTokens = maxTokens;
     this.leaderMillis = leaderMillis;
     this.clock = clock;
     this.startNanos = clock.nanoTime();
@@ -107,16 +107,16 @@ final class ReplayFilter {
 
   @GuardedBy("this")
   private void makeRoom(long nowMillis) {
-    if (nonces.size() > mostTokens) {
+    if (nonces.size() > maxTokens) {
       floorMillis = nonces.firstKey();
       nonceCount -= nonces.pollFirstEntry().getValue().size();
     }
-    if (nonceCount > mostNonces) {
+    if (nonceCount > maxNonces) {
       for (long expired : nonces.headMap(nowMillis, true).keySet()) {
         retire(expired);
       }
     }
-    if (nonceCount > mostNonces) {
+    if (nonceCount > maxNonces) {
       retire(
           Collections.max(nonces.entrySet(), Comparator.comparingInt(one -> one.getValue().size()))
               .getKey());

@@ -27,7 +27,7 @@ sealed interface SignedSummary {
       implements SignedSummary {
     @Override
     public String text() {
-      return method + ' ' + chunk + ' ' + detail + ' ' + ending(bodyBytes, crc, nonce);
+      return method + ' ' + chunk + ' ' + detail + ' ' + formatCommonFields(bodyBytes, crc, nonce);
     }
   }
 
@@ -39,11 +39,15 @@ sealed interface SignedSummary {
       implements SignedSummary {
     @Override
     public String text() {
-      return Integer.toString(status) + ' ' + detail + ' ' + ending(bodyBytes, crc, nonce);
+      return Integer.toString(status)
+          + ' '
+          + detail
+          + ' '
+          + formatCommonFields(bodyBytes, crc, nonce);
     }
   }
 
-  private static String ending(long bodyBytes, int crc, long nonce) {
+  private static String formatCommonFields(long bodyBytes, int crc, long nonce) {
     return Long.toString(bodyBytes) + ' ' + HexFormat.of().toHexDigits(crc) + ' ' + Text.hex(nonce);
   }
 

@@ -64,8 +64,8 @@ public final class TokenIssuer {
     Check.that(lifetime.compareTo(LONGEST_LIFETIME) <= 0, "a token for %s", lifetime);
     long now = clock.currentMillis();
     int number = keyNumber(now);
-    int start = ChunkToken.markOf(generation);
+    int generationMark = ChunkToken.markOf(generation);
     return key(node, number)
-        .grant(new ChunkToken(access, client, start, number, now + lifetime.toMillis()));
+        .grant(new ChunkToken(access, client, generationMark, number, now + lifetime.toMillis()));
   }
 }

@@ -30,7 +30,7 @@ public final class ChunkAssembly {
     Optional<Shard> shard = Shard.in(wanted.volume());
     return fetch(wanted, sources, nodes)
         .map(whole ->
-            shard.map(it -> StripeCoder.cut(whole, it.policy()).get(it.index())).orElse(whole));
+            shard.map(it -> StripeCoder.split(whole, it.policy()).get(it.index())).orElse(whole));
   }
 
   private static Optional<EncryptedChunk> fetch(
@@ -69,10 +69,10 @@ public final class ChunkAssembly {
     if (shard == null) {
       return Optional.of(part);
     }
-    Map<ChunkId, EncryptedChunk> known =
+    Map<ChunkId, EncryptedChunk> collected =
         shards.computeIfAbsent(shard.policy(), _ -> new TreeMap<>());
-    known.put(part.id(), part);
-    List<EncryptedChunk> all = List.copyOf(known.values());
+    collected.put(part.id(), part);
+    List<EncryptedChunk> all = List.copyOf(collected.values());
     int needed = shard.policy().data();
     if (all.size() <= needed) {
       return all.size() == needed ? StripeCoder.join(all) : Optional.empty();

@@ -47,7 +47,7 @@ public final class StripeCoder {
   }
 
   /// All shards of a chunk, in new arrays.
-  public static List<EncryptedChunk> cut(EncryptedChunk chunk, StoragePolicy.Erasure policy) {
+  public static List<EncryptedChunk> split(EncryptedChunk chunk, StoragePolicy.Erasure policy) {
     int longest = shardBytes(new Stripe(policy, chunk.plainBytes()));
     byte[][] buffers = new byte[policy.members()][longest];
     System.arraycopy(chunk.buffer(), 0, buffers[0], 0, longest);
@@ -57,7 +57,7 @@ public final class StripeCoder {
   /// Returns all shards of a chunk, in stripe order. The first shard stays in the chunk's buffer.
   ///
   /// @param others one buffer for each remaining shard, of at least [#shardBytes]
-  public static List<EncryptedChunk> cut(
+  public static List<EncryptedChunk> split(
       EncryptedChunk chunk, StoragePolicy.Erasure policy, byte[][] others) {
     byte[][] buffers = new byte[policy.members()][];
     Arrays.setAll(buffers, index -> index == 0 ? chunk.buffer() : others[index - 1]);

@@ -32,7 +32,7 @@ final class BalancerSession {
 
   /// How many directives are queued for a host that doesn't respond. Dropping the rest only makes
   /// the host keep some results for longer.
-  static final int KEPT_DIRECTIVES = 4096;
+  static final int MAX_QUEUED_DIRECTIVES = 4096;
 
   private final long epoch;
   private final Deque<WorkerDirective> waiting = new ArrayDeque<>();
@@ -48,7 +48,7 @@ final class BalancerSession {
   }
 
   void add(WorkerDirective directive) {
-    if (isOpen() || waiting.size() < KEPT_DIRECTIVES) {
+    if (isOpen() || waiting.size() < MAX_QUEUED_DIRECTIVES) {
       waiting.add(directive);
     }
   }
@@ -73,7 +73,8 @@ final class BalancerSession {
     return isOpen() && unacknowledged.isEmpty() && !waiting.isEmpty();
   }
 
-  /// Starts the next batch, which must be resent for as long as [#awaits] returns true.
+  /// Starts the next batch, which must be resent for as long as [#awaitsAcknowledgement] returns
+  /// true.
   WorkerRequest nextBatch() {
     Check.that(hasBatch(), "no batch");
     JobProgram job = null;
@@ -99,13 +100,13 @@ final class BalancerSession {
   }
 
   /// Whether a request belongs to the current session.
-  boolean owns(WorkerRequest request) {
+  boolean isInSession(WorkerRequest request) {
     return request.session() == session;
   }
 
   /// Whether a batch is still to be acknowledged.
-  boolean awaits(WorkerRequest request) {
-    return owns(request) && request.batch() == batch && !unacknowledged.isEmpty();
+  boolean awaitsAcknowledgement(WorkerRequest request) {
+    return isInSession(request) && request.batch() == batch && !unacknowledged.isEmpty();
   }
 
   /// Processes a response in the current session.

@@ -51,12 +51,12 @@ final class BlockingSession {
     return closed ? Optional.empty() : Optional.of(state.nextBatch());
   }
 
-  synchronized boolean owns(WorkerRequest request) {
-    return !closed && state.owns(request);
+  synchronized boolean isInSession(WorkerRequest request) {
+    return !closed && state.isInSession(request);
   }
 
-  synchronized boolean awaits(WorkerRequest batch) {
-    return !closed && state.awaits(batch);
+  synchronized boolean awaitsAcknowledgement(WorkerRequest batch) {
+    return !closed && state.awaitsAcknowledgement(batch);
   }
 
   synchronized List<WorkerEvent> onResponse(WorkerStatus status) {

@@ -39,9 +39,9 @@ import org.slf4j.LoggerFactory;
 /// a volume, and an interrupt would close that volume's file channel for all its users.
 final class HostConnection implements Registration {
   /// A batch that is not acknowledged in this time is sent again.
-  private static final Duration ACKNOWLEDGE_WITHIN = Duration.ofSeconds(1);
+  private static final Duration ACKNOWLEDGEMENT_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final Duration POLL_WITHIN = Duration.ofSeconds(3);
+  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(3);
 
   /// The pause after a request that failed.
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
@@ -71,7 +71,7 @@ final class HostConnection implements Registration {
 
   private volatile Member member;
 
-  /// Sends nothing before the first [#follow].
+  /// Sends nothing before the first [#applyMapEntry].
   HostConnection(Member member, Shared shared) {
     this.member = member;
     this.shared = shared;
@@ -84,16 +84,16 @@ final class HostConnection implements Registration {
   }
 
   /// Applies the host's latest entry in the cluster map.
-  void follow(Member latest) {
+  void applyMapEntry(Member latest) {
     member = latest;
-    host.follow(latest);
+    host.applyMapEntry(latest);
     if (latest.liveness() != Liveness.OPEN) {
       workersKnown.countDown();
     }
   }
 
   /// Waits until the host has reported its workers, or has turned out to be unresponsive.
-  void awaitKnown(long nanos) throws InterruptedException {
+  void awaitWorkersReported(long nanos) throws InterruptedException {
     var _ = workersKnown.await(nanos, TimeUnit.NANOSECONDS);
   }
 
@@ -114,7 +114,7 @@ final class HostConnection implements Registration {
         sender.accept(request.get());
       } catch (RuntimeException e) {
         restartAfterBug(e);
-        Waits.pause("link to a worker", POLL_WITHIN);
+        Waits.pause("link to a worker", POLL_TIMEOUT);
       }
     }
   }
@@ -123,12 +123,12 @@ final class HostConnection implements Registration {
   /// been skipped.
   private void restartAfterBug(RuntimeException bug) {
     LOG.error("event=host-link-failed node={}", member.id(), bug);
-    host.giveUp(bug.toString());
+    host.loseWorkersAndRestartSession(bug.toString());
   }
 
   private void poll(WorkerRequest request) {
     try {
-      if (!exchange(request, POLL_WITHIN).more()) {
+      if (!exchange(request, POLL_TIMEOUT).more()) {
         workersKnown.countDown();
       }
     } catch (MillraceException e) {
@@ -141,9 +141,9 @@ final class HostConnection implements Registration {
     WorkerRequest batch =
         withOrders(
             unencrypted, order -> order.withKeys(shared.keys().encryptKeysFor(member.id(), order)));
-    while (blockingSession.awaits(batch)) {
+    while (blockingSession.awaitsAcknowledgement(batch)) {
       try {
-        exchange(batch, ACKNOWLEDGE_WITHIN);
+        exchange(batch, ACKNOWLEDGEMENT_TIMEOUT);
       } catch (MillraceException e) {
         if (e.code() == ErrorCode.INVALID_ARGUMENT) {
           batch =
@@ -187,8 +187,8 @@ final class HostConnection implements Registration {
     Waits.pause("link to a worker", RETRY_AFTER);
   }
 
-  private WorkerStatus exchange(WorkerRequest request, Duration within) {
-    WorkerStatus status = shared.transport().exchange(member, request, within);
+  private WorkerStatus exchange(WorkerRequest request, Duration timeout) {
+    WorkerStatus status = shared.transport().exchange(member, request, timeout);
 
     for (RemoteHost.Unverified result : host.onResponse(request, status)) {
       start(() -> deliver(result));
@@ -224,7 +224,7 @@ final class HostConnection implements Registration {
       return Optional.empty();
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.ACCESS_DENIED) {
-        shared.listeners().refuse(member.id(), String.valueOf(e.getMessage()));
+        shared.listeners().countInvalidMessage(member.id(), String.valueOf(e.getMessage()));
       }
       return Optional.of(e);
     } finally {
@@ -234,7 +234,7 @@ final class HostConnection implements Registration {
 
   /// Ends the connection to a member that hosts no workers any more.
   void remove() {
-    follow(member.with(Liveness.LOST));
+    applyMapEntry(member.with(Liveness.LOST));
     close();
   }
 

@@ -89,12 +89,12 @@ final class RemoteHost {
   }
 
   /// Applies the host's latest entry in the cluster map.
-  synchronized void follow(Member member) {
+  synchronized void applyMapEntry(Member member) {
     liveness = member.liveness();
     boolean absent = liveness == Liveness.LOST || liveness == Liveness.JOINING;
     blockingSession.pause(absent);
     if (absent) {
-      giveUp("the cluster has lost its node");
+      loseWorkersAndRestartSession("the cluster has lost its node");
     }
     if (draining != (member.standing() != Standing.SERVING)) {
       draining = !draining;
@@ -112,7 +112,7 @@ final class RemoteHost {
   ///   [#report]
   /// @throws MillraceException BAD_INPUT
   synchronized List<Unverified> onResponse(WorkerRequest request, WorkerStatus status) {
-    if (!blockingSession.owns(request)) {
+    if (!blockingSession.isInSession(request)) {
       return List.of();
     }
     List<Unverified> unverified = new ArrayList<>();
@@ -135,7 +135,7 @@ final class RemoteHost {
     if (blockingSession.isLatest(status)) {
       for (TaskStatus progress : status.progress()) {
         if (workers.values().stream().noneMatch(worker -> worker.updateProgress(progress))) {
-          listeners.refuse(id, "impossible progress of attempt " + progress.attempt());
+          listeners.countInvalidMessage(id, "impossible progress of attempt " + progress.attempt());
         }
       }
     }
@@ -183,16 +183,16 @@ final class RemoteHost {
 
   @GuardedBy("this")
   private void offered(WorkerOffer offer, List<HeldAttempt> held) {
-    RemoteWorker known = workers.get(offer.node());
+    RemoteWorker existing = workers.get(offer.node());
     RemoteWorker worker =
-        known != null
-            ? known
+        existing != null
+            ? existing
             : new RemoteWorker(offer, held, shared.transport(), blockingSession::add);
     boolean belongsToHost =
         offer.host().equals(id)
             && !(offer.foreign() && shared.view().map().member(offer.node()).isPresent());
-    if (belongsToHost && (known != null || workers.size() < MAX_WORKERS)) {
-      worker.offered(offer);
+    if (belongsToHost && (existing != null || workers.size() < MAX_WORKERS)) {
+      worker.updateOffer(offer);
       worker.drain(draining);
       workers.put(offer.node(), worker);
       if (listeners.offer(worker)) {
@@ -200,34 +200,34 @@ final class RemoteHost {
       }
       workers.remove(offer.node());
     }
-    listeners.refuse(id, "it may not offer worker " + offer.node());
+    listeners.countInvalidMessage(id, "it may not offer worker " + offer.node());
   }
 
   /// Passes a report to the balancer, if the worker has this attempt under way.
   synchronized void report(NodeId node, TaskReport report) {
     RemoteWorker worker = workers.get(node);
     if (worker == null || !worker.report(report)) {
-      listeners.refuse(id, "unexpected report of attempt " + report.attempt());
+      listeners.countInvalidMessage(id, "unexpected report of attempt " + report.attempt());
     }
   }
 
   /// Handles a failed request.
   synchronized void failed(WorkerRequest request, MillraceException failure, long nowNanos) {
-    if (!blockingSession.owns(request)) {
+    if (!blockingSession.isInSession(request)) {
       return;
     }
     String reason = String.valueOf(failure.getMessage());
     if (failure.code() == ErrorCode.BAD_INPUT) {
-      listeners.refuse(id, reason);
-      giveUp(reason); // The host would repeat the same events for ever.
+      listeners.countInvalidMessage(id, reason);
+      loseWorkersAndRestartSession(reason); // The host would repeat the same events for ever.
     } else if (failure.code() == ErrorCode.NO_SUCH_SESSION) {
-      giveUp("its node has started again");
+      loseWorkersAndRestartSession("its node has started again");
     } else if (request.isPoll()) {
       long sinceNanos = failingSinceNanos.orElse(nowNanos);
       failingSinceNanos = OptionalLong.of(sinceNanos);
       unreachable = nowNanos - sinceNanos >= SUSPECT_AFTER.toNanos();
       if (nowNanos - sinceNanos >= LOST_AFTER.toNanos()) {
-        giveUp(reason);
+        loseWorkersAndRestartSession(reason);
       }
       updateSuspicion();
     }
@@ -241,7 +241,7 @@ final class RemoteHost {
   }
 
   /// Reports all the host's workers as lost, and starts a new session.
-  synchronized void giveUp(String reason) {
+  synchronized void loseWorkersAndRestartSession(String reason) {
     for (NodeId worker : List.copyOf(workers.keySet())) {
       lose(worker, reason);
     }
@@ -272,7 +272,7 @@ final class RemoteHost {
     RemoteWorker worker = workers.remove(node);
     if (worker != null) {
       LOG.info("event=worker-given-up node={} reason=\"{}\"", node, reason);
-      worker.lose();
+      worker.markLost();
       listeners.markLost(node);
     }
   }
@@ -281,7 +281,7 @@ final class RemoteHost {
   /// adopt their attempts.
   synchronized void detach() {
     blockingSession.close();
-    workers.values().forEach(RemoteWorker::lose);
+    workers.values().forEach(RemoteWorker::markLost);
     workers.clear();
   }
 }

@@ -177,7 +177,7 @@ final class RemoteWorker implements Worker {
   }
 
   @Override
-  public synchronized List<HeldAttempt> held() {
+  public synchronized List<HeldAttempt> heldAttempts() {
     return Stream.concat(
             finishedAttempts.values().stream(),
             inFlight.values().stream()
@@ -201,7 +201,7 @@ final class RemoteWorker implements Worker {
     }
   }
 
-  void offered(WorkerOffer other) {
+  void updateOffer(WorkerOffer other) {
     offer = other;
   }
 
@@ -275,7 +275,7 @@ final class RemoteWorker implements Worker {
   /// Marks the worker as lost, so that it accepts no further orders or reports. If the worker
   /// returns, it is told to discard its unreported attempts, and to release the results that the
   /// balancer already has.
-  synchronized void lose() {
+  synchronized void markLost() {
     discard(List.copyOf(inFlight.keySet()));
     release(List.copyOf(finishedAttempts.keySet()));
     closed = true;

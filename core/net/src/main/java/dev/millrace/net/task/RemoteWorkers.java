@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// that is a worker, and to every gateway, because external programs and volunteers connect there
 /// to act as workers. Thread-safe. See decision 34.
 public final class RemoteWorkers implements Workers, Registration {
-  private static final Duration KNOWN_WITHIN = Duration.ofSeconds(1);
+  private static final Duration WORKER_DISCOVERY_TIMEOUT = Duration.ofSeconds(1);
 
   private final HostConnection.Shared shared;
   private final Map<NodeId, HostConnection> connections = new ConcurrentHashMap<>();
@@ -73,7 +73,9 @@ public final class RemoteWorkers implements Workers, Registration {
     Map<NodeId, HostConnection> removed = new HashMap<>(connections);
     for (Member host : hosts) {
       removed.remove(host.id());
-      connections.computeIfAbsent(host.id(), _ -> new HostConnection(host, shared)).follow(host);
+      connections
+          .computeIfAbsent(host.id(), _ -> new HostConnection(host, shared))
+          .applyMapEntry(host);
     }
     connections.keySet().removeAll(removed.keySet());
     removed.values().forEach(HostConnection::remove);
@@ -85,10 +87,11 @@ public final class RemoteWorkers implements Workers, Registration {
   }
 
   @Override
-  public void awaitKnown() {
-    long endNanos = shared.clock().nanoTime() + KNOWN_WITHIN.toNanos();
+  public void awaitLiveWorkers() {
+    long endNanos = shared.clock().nanoTime() + WORKER_DISCOVERY_TIMEOUT.toNanos();
     for (HostConnection connection : connections.values()) {
-      Waits.uninterrupted(() -> connection.awaitKnown(endNanos - shared.clock().nanoTime()));
+      Waits.uninterrupted(
+          () -> connection.awaitWorkersReported(endNanos - shared.clock().nanoTime()));
     }
   }
 

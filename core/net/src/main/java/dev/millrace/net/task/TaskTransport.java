@@ -28,15 +28,15 @@ import java.util.function.Supplier;
 /// or its response is too large, or while the control port isn't connected. Thread-safe.
 public final class TaskTransport {
   /// The timeout for a body that is too large for the control port.
-  private static final Duration LARGE_WITHIN = Duration.ofSeconds(15);
+  private static final Duration LARGE_BODY_TIMEOUT = Duration.ofSeconds(15);
 
   /// The timeout for questions about a program. It is long because the first question may make the
   /// worker test its sandbox.
-  private static final Duration QUESTION_WITHIN = Duration.ofSeconds(60);
+  private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(60);
 
   /// The timeout for listing running tasks. An unresponsive worker delays the other workers' logs
   /// by this much.
-  private static final Duration RUNNING_WITHIN = Duration.ofSeconds(2);
+  private static final Duration RUNNING_TASKS_TIMEOUT = Duration.ofSeconds(2);
 
   private final ClusterView view;
   private final Peers peers;
@@ -63,39 +63,39 @@ public final class TaskTransport {
   ///
   /// @throws MillraceException as for [Peers]; INVALID_ARGUMENT if the request can never be
   ///   accepted; BAD_INPUT if the response is malformed
-  WorkerStatus exchange(Member host, WorkerRequest request, Duration within) {
+  WorkerStatus exchange(Member host, WorkerRequest request, Duration timeout) {
     Bytes body = TaskEnvelope.body(request, Encoding.PROTOBUF);
     if (body.length() > Message.BODY_BYTES) {
-      return overDataPort(host, body, LARGE_WITHIN);
+      return overDataPort(host, body, LARGE_BODY_TIMEOUT);
     }
     if (host.id().equals(view.self())) {
-      return overDataPort(host, body, within); // A call to this node uses no socket.
+      return overDataPort(host, body, timeout); // A call to this node uses no socket.
     }
     Message response;
     try {
       Identity peer = Identity.of(view.map().cluster(), host);
       response =
-          messenger.get().call(peer, new Message(TaskEnvelope.header(request), body), within);
+          messenger.get().call(peer, new Message(TaskEnvelope.header(request), body), timeout);
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.TOO_LARGE) {
         return overDataPort(
-            host, TaskEnvelope.body(request.withoutWait(), Encoding.PROTOBUF), LARGE_WITHIN);
+            host, TaskEnvelope.body(request.withoutWait(), Encoding.PROTOBUF), LARGE_BODY_TIMEOUT);
       }
       if (e.code() == ErrorCode.UNAVAILABLE) {
-        return overDataPort(host, body, within);
+        return overDataPort(host, body, timeout);
       }
       throw e;
     }
     return read(() -> TaskEnvelope.status(response, request));
   }
 
-  private WorkerStatus overDataPort(Member host, Bytes body, Duration within) {
+  private WorkerStatus overDataPort(Member host, Bytes body, Duration timeout) {
     if (body.length() > CallCodec.CALL_BYTES) {
       throw MillraceException.invalid(
           "task: its description has %s bytes, more than %s: run the job on fewer or smaller files"
               .formatted(body.length(), CallCodec.CALL_BYTES));
     }
-    Bytes response = peers.call(host.id(), WorkerCalls.EXCHANGE, body, within);
+    Bytes response = peers.call(host.id(), WorkerCalls.EXCHANGE, body, timeout);
     return read(() -> TaskEnvelope.status(response));
   }
 
@@ -113,7 +113,7 @@ public final class TaskTransport {
         worker.host(),
         procedure,
         new WorkerCalls.Addressed<>(worker.node(), question),
-        QUESTION_WITHIN);
+        QUESTION_TIMEOUT);
   }
 
   /// Asks one worker for its running tasks. Fails as the calls of [Peers] do.
@@ -122,6 +122,6 @@ public final class TaskTransport {
         worker.host(),
         WorkerCalls.RUNNING,
         new WorkerCalls.Addressed<>(worker.node(), request),
-        RUNNING_WITHIN);
+        RUNNING_TASKS_TIMEOUT);
   }
 }

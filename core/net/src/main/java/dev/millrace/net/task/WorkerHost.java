@@ -274,7 +274,7 @@ public final class WorkerHost implements Registration {
   @GuardedBy("lock")
   private void offerAll(HostSession current) {
     for (Worker worker : workers.values()) {
-      current.offer(worker.offer().hostedBy(self).servingSince(firstEpoch), worker::held);
+      current.offer(worker.offer().hostedBy(self).servingSince(firstEpoch), worker::heldAttempts);
     }
   }
 

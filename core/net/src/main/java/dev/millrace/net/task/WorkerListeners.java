@@ -62,7 +62,7 @@ final class WorkerListeners {
 
   /// Counts and logs an invalid message from the node that hosts a worker. Such a message isn't
   /// passed on to the listeners.
-  void refuse(NodeId host, String reason) {
+  void countInvalidMessage(NodeId host, String reason) {
     long count = refused.incrementAndGet();
     if (Long.bitCount(count) == 1) { // Log at powers of two, to prevent a flood.
       LOG.info("event=worker-status-refused from={} count={} reason=\"{}\"", host, count, reason);

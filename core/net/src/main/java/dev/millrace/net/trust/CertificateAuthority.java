@@ -198,7 +198,7 @@ public final class CertificateAuthority {
       }
     }
 
-    X509Certificate sign(PrivateKey by, SecureRandom random) {
+    X509Certificate sign(PrivateKey issuerKey, SecureRandom random) {
       JcaX509v3CertificateBuilder builder =
           new JcaX509v3CertificateBuilder(
               issuer,
@@ -214,7 +214,9 @@ public final class CertificateAuthority {
         return new JcaX509CertificateConverter()
             .getCertificate(
                 builder.build(
-                    new JcaContentSignerBuilder(SIGNATURE).setSecureRandom(random).build(by)));
+                    new JcaContentSignerBuilder(SIGNATURE)
+                        .setSecureRandom(random)
+                        .build(issuerKey)));
       } catch (CertIOException e) {
         throw unencodable(e);
       } catch (OperatorCreationException | GeneralSecurityException e) {

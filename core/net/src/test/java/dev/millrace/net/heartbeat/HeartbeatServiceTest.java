@@ -43,7 +43,7 @@ final class HeartbeatServiceTest {
     }
 
     @Override
-    public void echoed(NodeId master, Heartbeat.Echo echo) {
+    public void onEcho(NodeId master, Heartbeat.Echo echo) {
       assertThat(master).isEqualTo(MASTER);
       echoes.add(echo);
     }

@@ -106,9 +106,9 @@ final class ClusterMapCacheTest {
   void aMapNeverGoesBack(@TempDir Path folder) {
     MemberFile.MAP.write(folder, OURS.sign(notice(1, 9, List.of())));
     ClusterMapCache known = new ClusterMapCache(folder);
-    known.offer(OURS.sign(notice(2, 3, List.of())));
-    known.offer(OURS.sign(notice(2, 2, List.of())));
-    known.offer(OURS.sign(notice(1, 10, List.of())));
+    known.adoptIfNewer(OURS.sign(notice(2, 3, List.of())));
+    known.adoptIfNewer(OURS.sign(notice(2, 2, List.of())));
+    known.adoptIfNewer(OURS.sign(notice(1, 10, List.of())));
 
     assertThat(known.version())
         .isEqualTo(new MapVersion(2, 3))

@@ -29,13 +29,13 @@ final class HomeFingerprintTest {
 
   @Test
   void anImageOfTheDiskIsKnownByItsCards() throws IOException {
-    assertThat(with("a", "virtual").contradicts(with("b", "virtual"))).isTrue();
+    assertThat(with("a", "virtual").definitelyDiffersFrom(with("b", "virtual"))).isTrue();
   }
 
   @Test
   void aFurtherCardANewContainerAndARandomAddressMakeNoClone() throws IOException {
-    assertThat(with("a").contradicts(with("a", "b"))).isFalse();
-    assertThat(with("virtual-1").contradicts(with("virtual-2"))).isFalse();
-    assertThat(with("a").contradicts(with("random"))).isFalse();
+    assertThat(with("a").definitelyDiffersFrom(with("a", "b"))).isFalse();
+    assertThat(with("virtual-1").definitelyDiffersFrom(with("virtual-2"))).isFalse();
+    assertThat(with("a").definitelyDiffersFrom(with("random"))).isFalse();
   }
 }

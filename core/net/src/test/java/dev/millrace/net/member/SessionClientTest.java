@@ -69,7 +69,7 @@ final class SessionClientTest implements Clock, MemberKeys, RequestHandler, Hear
 
   SessionClientTest(@TempDir Path folder) {
 
-    Enrollment.found(
+    Enrollment.createCluster(
         settings(folder, 7300),
         CLUSTER,
         1,
@@ -79,7 +79,7 @@ final class SessionClientTest implements Clock, MemberKeys, RequestHandler, Hear
     credentials = new NodeCredentials(folder, this);
     maps = new ClusterMapCache(folder);
     var led = new ClusterMap(CLUSTER, 1, 1, Optional.of(NODE), maps.map().members(), 1);
-    maps.offer(authorities.sign(new SignedMap.Notice(led, 1, 0)));
+    maps.adoptIfNewer(authorities.sign(new SignedMap.Notice(led, 1, 0)));
 
     port = new ControlPort(settings(folder, 0), credentials, this, this, this, Clock.system());
     var statusSources =
@@ -108,7 +108,7 @@ final class SessionClientTest implements Clock, MemberKeys, RequestHandler, Hear
 
   private void lastStepAfter(Duration time, Bytes leadersKeyId) {
     nanos.addAndGet(time.toNanos());
-    sessionClient.probed(
+    sessionClient.onProbe(
         maps.map().members().getFirst(),
         new Probe(maps.version(), 0, true, 0, Partitions.NONE, leadersKeyId));
     sessionClient.step();
@@ -191,7 +191,7 @@ final class SessionClientTest implements Clock, MemberKeys, RequestHandler, Hear
   }
 
   @Override
-  public Optional<Identity> withKey(Bytes curveKey) {
+  public Optional<Identity> findByCurveKey(Bytes curveKey) {
     return Optional.empty();
   }
 
@@ -209,5 +209,5 @@ final class SessionClientTest implements Clock, MemberKeys, RequestHandler, Hear
   public void onHeartbeat(NodeId node, Heartbeat.Ping ping) {}
 
   @Override
-  public void echoed(NodeId master, Heartbeat.Echo echo) {}
+  public void onEcho(NodeId master, Heartbeat.Echo echo) {}
 }

@@ -56,7 +56,7 @@ final class ClientChannelTest {
 
   private final class Recording implements ClientService, ClientService.Handler {
     @Override
-    public Optional<ClientKey> withKey(Bytes publicKey) {
+    public Optional<ClientKey> findByPublicKey(Bytes publicKey) {
       return Optional.of(key).filter(_ -> publicKey.equals(key.publicKey()));
     }
 

@@ -89,7 +89,7 @@ final class Cluster implements AutoCloseable {
     MemberKeys known =
         new MemberKeys() {
           @Override
-          public Optional<Identity> withKey(Bytes curveKey) {
+          public Optional<Identity> findByCurveKey(Bytes curveKey) {
             return Optional.ofNullable(members.get(curveKey));
           }
 

@@ -48,12 +48,12 @@ final class ReconnectPolicyTest {
   void refusalsAreFollowedByLongerAndLongerWaits() {
     for (long wait : new long[] {100, 200, 400, 800, 1600, 3200, 6400, 6400}) {
       assertThat(after(0)).isEqualTo(Step.CONNECT);
-      reconnects.lost(now);
+      reconnects.onConnectionLost(now);
       assertThat(after(wait - 1)).isEqualTo(Step.NONE);
       now += MILLI;
     }
     open();
-    reconnects.lost(now);
+    reconnects.onConnectionLost(now);
     assertThat(after(99)).isEqualTo(Step.NONE);
     assertThat(after(1)).isEqualTo(Step.CONNECT);
   }
@@ -98,7 +98,7 @@ final class ReconnectPolicyTest {
     now += 200 * MILLI;
     reconnects.heardElsewhere(now);
     assertThat(after(0)).isEqualTo(Step.CONNECT);
-    reconnects.lost(now);
+    reconnects.onConnectionLost(now);
     reconnects.heardElsewhere(now);
     assertThat(after(0)).isEqualTo(Step.CONNECT);
   }

@@ -338,7 +338,7 @@ final class ZmqMessengerTest {
         return;
       } catch (MillraceException e) {
         assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE);
-        asking.isBack(peer.identity());
+        asking.notePeerIsBack(peer.identity());
       }
     }
   }

@@ -50,7 +50,7 @@ final class ChunkGuardTest {
       new ChunkGuard(number -> Optional.of(issuer.key(NODE, number)), clock::currentMillis);
 
   private Grant grant(Operation operation) {
-    return issuer.grant(NODE, 1, Access.toAll(operation, VOLUME, 5), CLIENT, MINUTE);
+    return issuer.grant(NODE, 1, Access.toAllChunks(operation, VOLUME, 5), CLIENT, MINUTE);
   }
 
   private ChunkGuard.Admitted admit(OfRequest request, Grant grant) {
@@ -70,7 +70,7 @@ final class ChunkGuardTest {
   @Test
   void whatATokenPermitsIsDoneInItsEpoch() {
     assertThat(admit(PUT, grant(Operation.WRITE)).token().access())
-        .isEqualTo(Access.toAll(Operation.WRITE, VOLUME, 5));
+        .isEqualTo(Access.toAllChunks(Operation.WRITE, VOLUME, 5));
     OfRequest get = new OfRequest("GET", CHUNK, "frames=0-7", 0, 0, 1);
     assertThat(admit(get, grant(Operation.READ)).token().access().epoch()).isEqualTo(5);
     admit(new OfRequest("HEAD", CHUNK, "-", 0, 0, 1), grant(Operation.READ));
@@ -89,14 +89,15 @@ final class ChunkGuardTest {
   @Test
   void aTokenIsGoodInTheHourAfterItWasMade() {
     nowMillis = 1_000 * HOUR.toMillis() - 1;
-    Grant grant = issuer.grant(NODE, 1, Access.toAll(Operation.WRITE, VOLUME, 5), CLIENT, HOUR);
+    Grant grant =
+        issuer.grant(NODE, 1, Access.toAllChunks(Operation.WRITE, VOLUME, 5), CLIENT, HOUR);
     nowMillis += HOUR.toMillis() - 1;
     admit(PUT, grant);
   }
 
   @Test
   void keysOfOtherHoursAreNotAskedFor() {
-    Access all = Access.toAll(Operation.WRITE, VOLUME, 5);
+    Access all = Access.toAllChunks(Operation.WRITE, VOLUME, 5);
     int number = TokenIssuer.keyNumber(nowMillis) + 2;
     Grant grant =
         issuer.key(NODE, number).grant(new ChunkToken(all, CLIENT, 0, number, Long.MAX_VALUE));
@@ -105,7 +106,7 @@ final class ChunkGuardTest {
 
   @Test
   void aTokenIsForOneNode() {
-    Access all = Access.toAll(Operation.WRITE, VOLUME, 5);
+    Access all = Access.toAllChunks(Operation.WRITE, VOLUME, 5);
     assertRefused(
         ErrorCode.UNAUTHENTICATED, PUT, issuer.grant(OTHER, 1, all, CLIENT, Duration.ofMinutes(1)));
   }

@@ -34,12 +34,12 @@ final class StripeCoderTest {
     byte[][] used = new byte[POLICY.members() - 1][chunk.encryptedBytes()];
     Arrays.stream(used).forEach(buffer -> Arrays.fill(buffer, (byte) 7));
 
-    List<EncryptedChunk> shards = StripeCoder.cut(chunk, POLICY, used);
+    List<EncryptedChunk> shards = StripeCoder.split(chunk, POLICY, used);
 
     assertThat(chunk.buffer()).isEqualTo(chunk(plainBytes).buffer());
     assertThat(shards.stream().map(StripeCoderTest::encrypted))
         .containsExactlyElementsOf(
-            StripeCoder.cut(chunk, POLICY).stream().map(StripeCoderTest::encrypted).toList());
+            StripeCoder.split(chunk, POLICY).stream().map(StripeCoderTest::encrypted).toList());
   }
 
   private static Bytes encrypted(EncryptedChunk shard) {
@@ -50,7 +50,7 @@ final class StripeCoderTest {
   @ValueSource(ints = {1, 131_072, 131_073, 3 * 131_072, 4 * 131_072 + 5})
   void anyThreeOfFiveShardsGiveTheChunk(int plainBytes) {
     EncryptedChunk chunk = chunk(plainBytes);
-    List<EncryptedChunk> shards = StripeCoder.cut(chunk, POLICY);
+    List<EncryptedChunk> shards = StripeCoder.split(chunk, POLICY);
     for (int first = 0; first < 5; first++) {
       for (int second = first + 1; second < 5; second++) {
         List<EncryptedChunk> left = new ArrayList<>(shards);
@@ -68,7 +68,7 @@ final class StripeCoderTest {
   @Test
   void aShardWithWrongBytesIsNoticedAndLeftOut() {
     EncryptedChunk chunk = chunk(400_000);
-    List<EncryptedChunk> shards = StripeCoder.cut(chunk, POLICY);
+    List<EncryptedChunk> shards = StripeCoder.split(chunk, POLICY);
     shards.get(1).buffer()[7] ^= 1;
     ChunkAssembly assembly = new ChunkAssembly();
     shards.subList(0, 3).forEach(shard -> assertThat(assembly.add(shard)).isEmpty());
@@ -85,7 +85,7 @@ final class StripeCoderTest {
     EncryptedChunk chunk =
         new EncryptedChunk(
             ID, 300_000, Bytes.copyOf(new byte[] {1, 2}), encrypted, encrypted.length);
-    List<EncryptedChunk> shards = StripeCoder.cut(chunk, new StoragePolicy.Erasure(4, 2));
+    List<EncryptedChunk> shards = StripeCoder.split(chunk, new StoragePolicy.Erasure(4, 2));
     assertThat(shards)
         .map(it ->
             "%s %d %08x"

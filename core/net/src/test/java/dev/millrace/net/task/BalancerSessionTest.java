@@ -63,7 +63,7 @@ final class BalancerSessionTest {
         balancer.add(cancel(added++));
       } else if (choice == 1) {
         batch = balancer.hasBatch() ? balancer.nextBatch() : batch;
-        WorkerRequest request = balancer.awaits(batch) ? batch : balancer.poll();
+        WorkerRequest request = balancer.awaitsAcknowledgement(batch) ? batch : balancer.poll();
         network.add(() -> arrive(request));
       } else if (choice > 4 && !network.isEmpty()) {
         int index = random.nextInt(network.size());
@@ -124,7 +124,7 @@ final class BalancerSessionTest {
   void theOldestDirectivesWaitForALostHostAndGoInBatches() {
     BalancerSession balancer = new BalancerSession(1, 1);
     List<WorkerDirective> all =
-        IntStream.range(0, 2 * BalancerSession.KEPT_DIRECTIVES)
+        IntStream.range(0, 2 * BalancerSession.MAX_QUEUED_DIRECTIVES)
             .mapToObj(BalancerSessionTest::cancel)
             .toList();
     balancer.onResponse(status(PROCESS, 0, 0));
@@ -132,7 +132,7 @@ final class BalancerSessionTest {
     WorkerRequest unanswered = balancer.nextBatch();
     balancer.restart(2);
     all.stream().skip(1).forEach(balancer::add);
-    assertThat(balancer.awaits(unanswered)).isFalse();
+    assertThat(balancer.awaitsAcknowledgement(unanswered)).isFalse();
 
     List<WorkerDirective> sent = new ArrayList<>();
     balancer.onResponse(status(PROCESS, 0, 0));
@@ -142,6 +142,6 @@ final class BalancerSessionTest {
       sent.addAll(batch.directives());
       balancer.onResponse(status(PROCESS, batch.batch(), 0));
     }
-    assertThat(sent).isEqualTo(all.subList(0, BalancerSession.KEPT_DIRECTIVES));
+    assertThat(sent).isEqualTo(all.subList(0, BalancerSession.MAX_QUEUED_DIRECTIVES));
   }
 }

@@ -155,13 +155,13 @@ final class HttpsTest {
     try (ConnectionPool connections =
         new ConnectionPool(HOST, server.port(), context(root, node(7)))) {
       HttpConnection connection = connections.connect();
-      ConnectionTimeout limit = connection.limit(Duration.ofMillis(50));
+      ConnectionTimeout limit = connection.startTimeout(Duration.ofMillis(50));
       assertThatThrownBy(() -> connection.receive("GET")).isInstanceOf(IOException.class);
       limit.close();
       assertThat(limit.expired()).isTrue();
 
       HttpConnection second = connections.connect();
-      ConnectionTimeout kept = second.limit(Duration.ofMinutes(1));
+      ConnectionTimeout kept = second.startTimeout(Duration.ofMinutes(1));
       call(second, new byte[0]);
       kept.close();
       assertThat(kept.expired()).isFalse();

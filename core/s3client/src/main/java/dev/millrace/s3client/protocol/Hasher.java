@@ -18,7 +18,7 @@ public interface Hasher {
 
   /// The digest with this name in the JDK.
   static Hasher digest(String name) {
-    MessageDigest digest = Digests.named(name);
+    MessageDigest digest = Digests.forAlgorithm(name);
     return new Hasher() {
       @Override
       public void update(byte[] bytes, int offset, int length) {

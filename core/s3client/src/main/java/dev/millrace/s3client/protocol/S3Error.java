@@ -130,8 +130,8 @@ public enum S3Error {
     return exception(message);
   }
 
-  public S3Exception exception(String other) {
-    return new S3Exception(this, other);
+  public S3Exception exception(String customMessage) {
+    return new S3Exception(this, customMessage);
   }
 
   /// Maps a Millrace error code to an S3 error.

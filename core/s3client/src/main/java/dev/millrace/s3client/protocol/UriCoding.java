@@ -19,14 +19,14 @@ public final class UriCoding {
   }
 
   /// Converts text to its form in a header, with one character for each UTF-8 byte.
-  public static String bytesOf(String text) {
+  public static String toHeaderValue(String text) {
     return new String(text.getBytes(UTF_8), ISO_8859_1);
   }
 
   /// Returns the text of a header: UTF-8 where it is valid, otherwise Latin-1.
-  public static String textOf(String header) {
+  public static String fromHeaderValue(String header) {
     String text = new String(header.getBytes(ISO_8859_1), UTF_8);
-    return bytesOf(text).equals(header) ? text : header;
+    return toHeaderValue(text).equals(header) ? text : header;
   }
 
   /// Decodes a part of a query, in which `+` is a space.

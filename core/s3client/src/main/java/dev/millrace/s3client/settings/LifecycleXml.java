@@ -65,13 +65,14 @@ public final class LifecycleXml {
   /// Parses the expiration of noncurrent versions. Like MinIO, it accepts a number of versions
   /// without a number of days.
   private static LifecycleRule.Noncurrent noncurrent(XmlElement xml) {
-    Optional<Long> keep =
+    Optional<Long> versionsToKeep =
         xml.allowOnly("NoncurrentDays", "NewerNoncurrentVersions")
             .optional("NewerNoncurrentVersions")
             .map(LifecycleXml::positive);
-    boolean byCountOnly = keep.isPresent() && xml.text("NoncurrentDays").orElse("0").equals("0");
+    boolean byCountOnly =
+        versionsToKeep.isPresent() && xml.text("NoncurrentDays").orElse("0").equals("0");
     return new LifecycleRule.Noncurrent(
-        byCountOnly ? 0 : positive(xml.required("NoncurrentDays")), keep);
+        byCountOnly ? 0 : positive(xml.required("NoncurrentDays")), versionsToKeep);
   }
 
   private static LifecycleRule.Expiration expiration(XmlElement xml) {
@@ -108,7 +109,7 @@ public final class LifecycleXml {
       return new LifecycleRule.Filter(
           rule.text("Prefix"), List.of(), Optional.empty(), Optional.empty(), true);
     }
-    var all =
+    var conditions =
         new XmlElement(
                 "Filter",
                 "",
@@ -119,17 +120,17 @@ public final class LifecycleXml {
                                 it.name().equals("And") ? it.children().stream() : Stream.of(it)))
                     .toList())
             .allowOnly("Prefix", "Tag", "ObjectSizeGreaterThan", "ObjectSizeLessThan");
-    List<String> prefixes = all.all("Prefix").stream().map(XmlElement::text).toList();
+    List<String> prefixes = conditions.all("Prefix").stream().map(XmlElement::text).toList();
     Optional<String> longest = prefixes.stream().max(Comparator.comparingInt(String::length));
     if (!prefixes.stream().allMatch(prefix -> longest.orElseThrow().startsWith(prefix))) {
       throw S3Error.MALFORMED_XML.exception("A rule can have only one prefix");
     }
-    var _ = TagXml.check(TagXml.read(all), MAX_TAGS);
+    var _ = TagXml.check(TagXml.read(conditions), MAX_TAGS);
     return new LifecycleRule.Filter(
         longest,
-        TagXml.read(all),
-        all.optional("ObjectSizeGreaterThan").map(XmlElement::number),
-        all.optional("ObjectSizeLessThan").map(XmlElement::number),
+        TagXml.read(conditions),
+        conditions.optional("ObjectSizeGreaterThan").map(XmlElement::number),
+        conditions.optional("ObjectSizeLessThan").map(XmlElement::number),
         false);
   }
 }

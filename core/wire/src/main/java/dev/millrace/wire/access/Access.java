@@ -50,7 +50,7 @@ public record Access(
   }
 
   /// Access to every chunk of a volume.
-  public static Access toAll(Operation operation, VolumeId volume, long epoch) {
+  public static Access toAllChunks(Operation operation, VolumeId volume, long epoch) {
     return new Access(
         operation,
         volume,

@@ -86,19 +86,19 @@ public record ChunkToken(Access access, NodeId client, int start, int keyNumber,
     byte format = in.get();
     Optional<Operation> operation = Operation.ofNumber(in.get());
     boolean singleChunk = in.get() == 1;
-    int start = Byte.toUnsignedInt(in.get());
+    int generationMark = Byte.toUnsignedInt(in.get());
     int keyNumber = in.getInt();
     long volume = in.getLong();
     long epoch = in.getLong();
     long local = in.getLong();
-    long mostBytes = in.getLong();
+    long maxBodyBytes = in.getLong();
     if (format != FORMAT
         || operation.isEmpty()
         || keyNumber < 0
         || volume <= 0
         || epoch < 0
-        || mostBytes < 0
-        || mostBytes > Integer.MAX_VALUE) {
+        || maxBodyBytes < 0
+        || maxBodyBytes > Integer.MAX_VALUE) {
       return Optional.empty();
     }
     Access access =
@@ -107,8 +107,8 @@ public record ChunkToken(Access access, NodeId client, int start, int keyNumber,
             new VolumeId(volume),
             epoch,
             singleChunk ? Optional.of(new ChunkId(volume, local)) : Optional.empty(),
-            (int) mostBytes);
+            (int) maxBodyBytes);
     NodeId client = new NodeId(new Id128(in.getLong(), in.getLong()));
-    return Optional.of(new ChunkToken(access, client, start, keyNumber, in.getLong()));
+    return Optional.of(new ChunkToken(access, client, generationMark, keyNumber, in.getLong()));
   }
 }

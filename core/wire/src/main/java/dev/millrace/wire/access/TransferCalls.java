@@ -47,8 +47,8 @@ public final class TransferCalls {
       Optional<Volume> volume, Duration lifetime, int target, String reason, long logMillis) {
     public Optional<Shortfall> shortfall() {
       return volume
-          .filter(row -> row.members().size() < target)
-          .map(row -> new Shortfall(row.members().size(), target, reason, row.striped()));
+          .filter(leased -> leased.members().size() < target)
+          .map(leased -> new Shortfall(leased.members().size(), target, reason, leased.striped()));
     }
   }
 

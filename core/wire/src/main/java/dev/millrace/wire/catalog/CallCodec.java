@@ -63,7 +63,7 @@ public final class CallCodec {
   /// The bytes of a call with a command.
   ///
   /// @throws MillraceException TOO_LARGE
-  public static byte[] call(CommandId id, CatalogCommand<?> command) {
+  public static byte[] encodeCall(CommandId id, CatalogCommand<?> command) {
     return encodeWithCrc(
         "a command",
         CatalogCall.newBuilder()
@@ -75,13 +75,13 @@ public final class CallCodec {
   /// The bytes of a call with a query.
   ///
   /// @throws MillraceException TOO_LARGE
-  public static byte[] call(CatalogQuery<?> query) {
-    return call(query, new ReadBarrier());
+  public static byte[] encodeCall(CatalogQuery<?> query) {
+    return encodeCall(query, new ReadBarrier());
   }
 
   /// Encodes a query, together with a read barrier that it may reuse. A read barrier is an earlier
   /// confirmation that a catalog replica was up to date.
-  public static byte[] call(CatalogQuery<?> query, ReadBarrier barrier) {
+  public static byte[] encodeCall(CatalogQuery<?> query, ReadBarrier barrier) {
     CatalogCall.Builder call = CatalogCall.newBuilder().setQuery(QueryCodec.write(query));
     write(barrier).ifPresent(call::setBarrier);
     return encodeWithCrc("a query", call.build(), CALL_BYTES);
@@ -120,30 +120,30 @@ public final class CallCodec {
   /// Encodes the response to a command that returned `result`.
   ///
   /// @throws MillraceException TOO_LARGE
-  public static <R> byte[] response(CatalogCommand<R> command, R result) {
+  public static <R> byte[] encodeResponse(CatalogCommand<R> command, R result) {
     return encodeWithCrc("an answer", ResultCodec.write(command, result), RESPONSE_BYTES);
   }
 
   /// Encodes the response to a query.
   ///
   /// @throws MillraceException TOO_LARGE
-  public static <R> byte[] response(CatalogQuery<R> query, R result) {
-    return response(query, result, new ReadBarrier());
+  public static <R> byte[] encodeResponse(CatalogQuery<R> query, R result) {
+    return encodeResponse(query, result, new ReadBarrier());
   }
 
   /// Encodes the response to a query, including the read barrier that the query passed.
-  public static <R> byte[] response(CatalogQuery<R> query, R result, ReadBarrier barrier) {
+  public static <R> byte[] encodeResponse(CatalogQuery<R> query, R result, ReadBarrier barrier) {
     return encodeWithCrc(
         "an answer", withBarrier(ResultCodec.write(query, result), barrier), RESPONSE_BYTES);
   }
 
   /// Encodes the response to a failed call.
-  public static byte[] response(MillraceException failure) {
-    return response(failure, new ReadBarrier());
+  public static byte[] encodeResponse(MillraceException failure) {
+    return encodeResponse(failure, new ReadBarrier());
   }
 
   /// Encodes the response to a failed call, including the read barrier that it passed.
-  public static byte[] response(MillraceException failure, ReadBarrier barrier) {
+  public static byte[] encodeResponse(MillraceException failure, ReadBarrier barrier) {
     return encodeWithCrc(
         "a failure", withBarrier(ResultCodec.write(failure), barrier), RESPONSE_BYTES);
   }

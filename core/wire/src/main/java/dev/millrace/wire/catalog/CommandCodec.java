@@ -279,12 +279,12 @@ public final class CommandCodec {
   ///
   /// @throws dev.millrace.base.MillraceException HOME_VERSION
   public static CatalogCommand<?> read(Command message) {
-    CatalogCommand<?> command = unfenced(message);
+    CatalogCommand<?> command = readWithoutEpoch(message);
     long epoch = message.getBalancerEpoch();
     return epoch == 0 ? command : new CatalogCommand.Fenced<>(epoch, command);
   }
 
-  private static CatalogCommand<?> unfenced(Command message) {
+  private static CatalogCommand<?> readWithoutEpoch(Command message) {
     return switch (message.getKindCase()) {
       case CREATE_BUCKET -> {
         Command.CreateBucket create = message.getCreateBucket();

@@ -101,7 +101,7 @@ public final class ChunkCipher {
   }
 
   /// The number of frames that this cipher has tried to decrypt, including damaged ones.
-  public long framesOpened() {
+  public long framesDecrypted() {
     return framesOpened;
   }
 
@@ -115,7 +115,7 @@ public final class ChunkCipher {
       initialise(Cipher.ENCRYPT_MODE, frame);
       return cipher.doFinal(plain, plainOffset, length, encrypted, encryptedOffset);
     } catch (GeneralSecurityException e) {
-      throw Primitives.unusable(e);
+      throw Primitives.cipherFailure(e);
     }
   }
 
@@ -140,7 +140,7 @@ public final class ChunkCipher {
               .formatted(chunk, frame),
           e);
     } catch (GeneralSecurityException e) {
-      throw Primitives.unusable(e);
+      throw Primitives.cipherFailure(e);
     }
   }
 

@@ -101,7 +101,7 @@ final class MasterKeyFile {
       } finally {
         Files.deleteIfExists(temporary);
       }
-      PrivateFile.syncName(absolute);
+      PrivateFile.syncParentFolder(absolute);
     } catch (IOException e) {
       throw failed("cannot be written", file, e);
     }

@@ -85,13 +85,13 @@ public final class MasterKeys {
   ///   other users can read it or it is damaged
   public static MasterKeys load(Path file, SecureRandom random) {
     MasterKeys ring = new MasterKeys(Optional.of(file), random, MasterKeyFile.read(file));
-    if (Files.exists(nextFile(file))) {
-      ring.preparedKey = MasterKeyFile.read(nextFile(file)).get(ring.current() + 1);
+    if (Files.exists(preparedKeyFile(file))) {
+      ring.preparedKey = MasterKeyFile.read(preparedKeyFile(file)).get(ring.current() + 1);
     }
     return ring;
   }
 
-  private static Path nextFile(Path file) {
+  private static Path preparedKeyFile(Path file) {
     return file.resolveSibling(file.getFileName() + ".next");
   }
 
@@ -223,7 +223,7 @@ public final class MasterKeys {
   }
 
   private void prepare(MasterKey key) {
-    MasterKeyFile.write(nextFile(changeableFile()), List.of(key));
+    MasterKeyFile.write(preparedKeyFile(changeableFile()), List.of(key));
     preparedKey = key;
   }
 
@@ -259,7 +259,7 @@ public final class MasterKeys {
   }
 
   /// Returns the fingerprint of the current key.
-  public KeyFingerprint mark() {
+  public KeyFingerprint currentFingerprint() {
     return fingerprintOf(currentKey());
   }
 
@@ -285,7 +285,7 @@ public final class MasterKeys {
       out.put(FORMAT).put(master.check().toArray()).put(wrapped);
       return new WrappedKey(master.number(), Bytes.copyOf(out.array()));
     } catch (GeneralSecurityException e) {
-      throw Primitives.unusable(e);
+      throw Primitives.cipherFailure(e);
     }
   }
 

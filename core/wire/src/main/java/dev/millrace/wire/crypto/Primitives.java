@@ -48,7 +48,7 @@ final class Primitives {
       return KDF.getInstance(HKDF, ProviderCache.HKDF_PROVIDER)
           .deriveData(extract.thenExpand(info, length));
     } catch (GeneralSecurityException e) {
-      throw unusable(e);
+      throw cipherFailure(e);
     }
   }
 
@@ -72,7 +72,7 @@ final class Primitives {
       try {
         return KDF.getInstance(HKDF).getProviderName();
       } catch (GeneralSecurityException e) {
-        throw unusable(e);
+        throw cipherFailure(e);
       }
     }
 
@@ -80,7 +80,7 @@ final class Primitives {
       try {
         return Cipher.getInstance(transformation).getProvider();
       } catch (GeneralSecurityException e) {
-        throw unusable(e);
+        throw cipherFailure(e);
       }
     }
   }
@@ -110,13 +110,13 @@ final class Primitives {
     try {
       return Cipher.getInstance(transformation, provider);
     } catch (GeneralSecurityException e) {
-      throw unusable(e);
+      throw cipherFailure(e);
     }
   }
 
   /// The exception for a failure of a primitive. It is a bug in Millrace, or the JDK lacks one of
   /// [#REQUIRED].
-  static IllegalStateException unusable(GeneralSecurityException e) {
+  static IllegalStateException cipherFailure(GeneralSecurityException e) {
     return new IllegalStateException("bug: cipher refused: needs a JDK with " + REQUIRED, e);
   }
 

@@ -76,7 +76,7 @@ public final class RecoveryCodec {
     Id128 version = key.version().value();
     ByteBuffer head =
         head(WORKER_FORMAT, key.master()).putLong(version.high()).putLong(version.low());
-    return encrypt(head, key.of(chunk), chunk, recovery, random);
+    return encrypt(head, key.forChunk(chunk), chunk, recovery, random);
   }
 
   /// @param head contains the bytes that precede the nonce
@@ -93,7 +93,7 @@ public final class RecoveryCodec {
       int encrypted = cipher.doFinal(plain, 0, plain.length, out.array(), out.position());
       return Bytes.copyOf(out.array(), 0, out.position() + encrypted);
     } catch (GeneralSecurityException e) {
-      throw Primitives.unusable(e);
+      throw Primitives.cipherFailure(e);
     }
   }
 
@@ -123,7 +123,7 @@ public final class RecoveryCodec {
     head.position(HEAD_BYTES);
     VersionId result = new VersionId(new Id128(head.getLong(), head.getLong()));
     RecoveryHeader recovery =
-        decrypt(master.recovery(result).of(chunk), chunk, in, WORKER_HEAD_BYTES);
+        decrypt(master.recovery(result).forChunk(chunk), chunk, in, WORKER_HEAD_BYTES);
     if (!JobVersions.isDerived(result, recovery.version())
         || recovery.bucket().equals(BucketName.CATALOG)) {
       throw damaged(chunk, null);

@@ -25,7 +25,7 @@ public record RecoveryKey(KeyFingerprint master, VersionId version, Bytes key) {
         master);
   }
 
-  SecretKey of(ChunkId chunk) {
+  SecretKey forChunk(ChunkId chunk) {
     return Primitives.derive(
         key.toArray(), "millrace recovery v2", chunk.volumeNumber(), chunk.local());
   }

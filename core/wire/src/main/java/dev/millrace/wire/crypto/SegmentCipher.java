@@ -49,7 +49,7 @@ public final class SegmentCipher {
         at += cipher.doFinal(plain, from + done, Math.min(SEGMENT_BYTES, length - done), file, at);
       }
     } catch (GeneralSecurityException e) {
-      throw Primitives.unusable(e);
+      throw Primitives.cipherFailure(e);
     }
   }
 
@@ -91,7 +91,7 @@ public final class SegmentCipher {
     } catch (AEADBadTagException _) {
       return false;
     } catch (GeneralSecurityException e) {
-      throw Primitives.unusable(e);
+      throw Primitives.cipherFailure(e);
     }
   }
 

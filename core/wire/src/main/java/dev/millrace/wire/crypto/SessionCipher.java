@@ -38,7 +38,7 @@ public final class SessionCipher {
       cipher(Cipher.ENCRYPT_MODE, job, nonce).doFinal(plain, 0, plain.length, out, nonce.length);
       return Bytes.copyOf(out);
     } catch (GeneralSecurityException e) {
-      throw Primitives.unusable(e);
+      throw Primitives.cipherFailure(e);
     }
   }
 
@@ -56,7 +56,7 @@ public final class SessionCipher {
     } catch (AEADBadTagException _) {
       return Optional.empty();
     } catch (GeneralSecurityException e) {
-      throw Primitives.unusable(e);
+      throw Primitives.cipherFailure(e);
     }
   }
 

@@ -114,7 +114,7 @@ public final class KeyCalls {
 
   /// Asks whether a version that a worker has cached still exists. Returns 1 if so, and 0
   /// otherwise. Since release 0.4.
-  public static final Procedure<ObjectRef, Long> STORED =
+  public static final Procedure<ObjectRef, Long> IS_STORED =
       new Procedure<>(Service.TASK_DATA, "is-stored", REF, NUMBER);
 
   /// Returns one of a job's inputs with its data key, given the input's index in the job.
@@ -165,10 +165,10 @@ public final class KeyCalls {
     Codec<Permitted<Q>> codec =
         Codec.of(
             KeyMessages.Permitted.parser(),
-            asked ->
+            permittedRequest ->
                 KeyMessages.Permitted.newBuilder()
-                    .setPermit(KeyCallCodec.write(asked.permit()))
-                    .setRequest(ByteString.copyFrom(request.write(asked.request())))
+                    .setPermit(KeyCallCodec.write(permittedRequest.permit()))
+                    .setRequest(ByteString.copyFrom(request.write(permittedRequest.request())))
                     .build(),
             message ->
                 new Permitted<>(

@@ -109,7 +109,7 @@ public record Hello(
               .getJoinBuilder()
               .setTokenId(join.tokenId())
               .setSecret(ValueCodec.write(join.secret()))
-              .addAllRoles(MemberCodec.names(join.roles()));
+              .addAllRoles(MemberCodec.roleNames(join.roles()));
       case Rejoin member ->
           message
               .getReturnBuilder()
@@ -134,7 +134,7 @@ public record Hello(
             ? new Join(
                 join.getTokenId(),
                 ValueCodec.read(join.getSecret()),
-                MemberCodec.roles(join.getRolesList()))
+                MemberCodec.parseRoles(join.getRolesList()))
             : new Rejoin(
                 NodeStart.read(message.getReturn().getStart()), message.getReturn().getLineage());
     return new Hello(

@@ -55,15 +55,15 @@ public record JoinToken(
   /// @throws MillraceException INVALID_ARGUMENT for anything else. The message doesn't include the
   ///   input
   public static JoinToken parse(String text) {
-    String whole = text.strip();
-    int last = whole.lastIndexOf(':');
+    String stripped = text.strip();
+    int lastColon = stripped.lastIndexOf(':');
     JoinToken token;
     try {
-      token = CODEC.read(Base64.getUrlDecoder().decode(whole.substring(last + 1)));
+      token = CODEC.read(Base64.getUrlDecoder().decode(stripped.substring(lastColon + 1)));
     } catch (IllegalArgumentException | MillraceException e) {
       throw damaged(e);
     }
-    if (!whole.startsWith(PREFIX + token.masters.getFirst().address() + ":")) {
+    if (!stripped.startsWith(PREFIX + token.masters.getFirst().address() + ":")) {
       throw damaged(null);
     }
     return token;

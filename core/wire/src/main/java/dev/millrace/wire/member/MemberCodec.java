@@ -41,7 +41,7 @@ final class MemberCodec {
     return MemberProto.Member.newBuilder()
         .setId(ValueCodec.write(member.id().value()))
         .setCurveKey(ValueCodec.write(member.curveKey()))
-        .addAllRoles(names(member.roles()))
+        .addAllRoles(roleNames(member.roles()))
         .putAllLabels(new TreeMap<>(member.labels()))
         .setAddresses(write(member.addresses()))
         .setGeneration(member.generation())
@@ -119,7 +119,7 @@ final class MemberCodec {
     return new Member(
         ValueCodec.nodeId(message.getId()),
         ValueCodec.read(message.getCurveKey()),
-        roles(message.getRolesList()),
+        parseRoles(message.getRolesList()),
         message.getLabelsMap(),
         read(message.getAddresses()),
         message.getGeneration(),
@@ -168,11 +168,11 @@ final class MemberCodec {
         new ClientUsage(workers, message.getClientRefusals()));
   }
 
-  static List<String> names(Set<Role> roles) {
+  static List<String> roleNames(Set<Role> roles) {
     return roles.stream().sorted().map(Role::toString).toList();
   }
 
-  static Set<Role> roles(List<String> names) {
+  static Set<Role> parseRoles(List<String> names) {
     return names.stream().map(Role::parse).collect(Collectors.toUnmodifiableSet());
   }
 

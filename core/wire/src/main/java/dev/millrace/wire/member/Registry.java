@@ -107,7 +107,7 @@ public record Registry(
       message
           .addTokensBuilder()
           .setId(token.info().id())
-          .addAllRoles(MemberCodec.names(token.info().roles()))
+          .addAllRoles(MemberCodec.roleNames(token.info().roles()))
           .setUsesLeft(token.info().usesLeft())
           .setExpiresMillis(token.info().expiresMillis())
           .setSecretHash(ValueCodec.write(token.secretHash()))
@@ -145,7 +145,7 @@ public record Registry(
                 new StoredToken(
                     new TokenInfo(
                         token.getId(),
-                        MemberCodec.roles(token.getRolesList()),
+                        MemberCodec.parseRoles(token.getRolesList()),
                         token.getUsesLeft(),
                         token.getExpiresMillis()),
                     ValueCodec.read(token.getSecretHash()),

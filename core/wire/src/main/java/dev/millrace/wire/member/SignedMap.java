@@ -103,7 +103,7 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
   /// @param signer signs the encoded head
   public static SignedMap of(Notice notice, UnaryOperator<Bytes> signer) {
     ClusterMap map = notice.map();
-    List<Bytes> entries = map.members().stream().map(SignedMap::entry).toList();
+    List<Bytes> entries = map.members().stream().map(SignedMap::encodeEntry).toList();
     MemberProto.MapHead.Builder message =
         MemberProto.MapHead.newBuilder()
             .setCluster(ValueCodec.write(map.cluster().value()))
@@ -117,7 +117,7 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
     return new SignedMap(head, signer.apply(head), entries);
   }
 
-  public static Bytes entry(Member member) {
+  public static Bytes encodeEntry(Member member) {
     return Bytes.copyOf(MemberCodec.MEMBER.write(member));
   }
 
@@ -146,12 +146,14 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
 
   /// Returns the head, plus each entry that it lists and that is available here or in `others`.
   public SignedMap filledFrom(List<Bytes> others) {
-    Map<Bytes, Bytes> known = new HashMap<>();
+    Map<Bytes, Bytes> entriesByDigest = new HashMap<>();
     Stream.concat(entries.stream(), others.stream())
-        .forEach(entry -> known.put(digest(entry), entry));
+        .forEach(entry -> entriesByDigest.put(digest(entry), entry));
     List<Bytes> listedDigests = MemberCodec.readAll(HEAD.read(head.toArray()).getDigestsList());
     return new SignedMap(
-        head, signature, listedDigests.stream().map(known::get).filter(Objects::nonNull).toList());
+        head,
+        signature,
+        listedDigests.stream().map(entriesByDigest::get).filter(Objects::nonNull).toList());
   }
 
   /// Decodes the map. The caller must verify the signature.

@@ -86,8 +86,8 @@ public final class MessageCodec {
               "message of type %d in version %d of the protocol: unknown to this node: update the older node"
                   .formatted(number, version)));
     }
-    String damage = findDefect(type, header, frames);
-    return damage == null
+    String defect = findDefect(type, header, frames);
+    return defect == null
         ? new Envelope.Valid(
             sender,
             call,
@@ -96,7 +96,7 @@ public final class MessageCodec {
         : new Envelope.Refused(
             sender,
             call,
-            new MillraceException(ErrorCode.BAD_INPUT, "message " + type + ": " + damage));
+            new MillraceException(ErrorCode.BAD_INPUT, "message " + type + ": " + defect));
   }
 
   private static @Nullable String findDefect(

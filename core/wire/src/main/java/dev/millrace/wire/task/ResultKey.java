@@ -176,7 +176,7 @@ public final class ResultKey {
 
   /// Scopes a result key or kin key to one owner. Jobs of different owners share nothing, so no one
   /// can see or influence what others have computed.
-  public static Sha256 owned(Sha256 key, Optional<JobOwner> owner) {
+  public static Sha256 scopedToOwner(Sha256 key, Optional<JobOwner> owner) {
     if (owner.isEmpty()) {
       return key;
     }

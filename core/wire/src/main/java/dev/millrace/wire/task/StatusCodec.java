@@ -46,7 +46,7 @@ final class StatusCodec {
 
   private static TaskProto.Event.Builder write(WorkerEvent event) {
     return switch (event) {
-      case WorkerEvent.Held(_, HeldAttempt held) -> about(held.attempt()).setHeld(write(held));
+      case WorkerEvent.Held(_, HeldAttempt held) -> eventFor(held.attempt()).setHeld(write(held));
       case WorkerEvent.Offered(WorkerOffer offer) ->
           TaskProto.Event.newBuilder().setOffered(write(offer));
       case WorkerEvent.Reported(_, TaskReport report) -> write(report);
@@ -55,7 +55,7 @@ final class StatusCodec {
   }
 
   private static TaskProto.Event.Builder write(TaskReport report) {
-    TaskProto.Event.Builder message = about(report.attempt());
+    TaskProto.Event.Builder message = eventFor(report.attempt());
     if (report.usage().isKnown()) {
       message.setUsage(
           TaskProto.Usage.newBuilder()
@@ -108,7 +108,7 @@ final class StatusCodec {
         .putAllSandbox(equipment.sandbox());
   }
 
-  private static TaskProto.Event.Builder about(AttemptId attempt) {
+  private static TaskProto.Event.Builder eventFor(AttemptId attempt) {
     return TaskProto.Event.newBuilder().setAttempt(RequestCodec.write(attempt));
   }
 

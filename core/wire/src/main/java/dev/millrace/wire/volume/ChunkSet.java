@@ -59,7 +59,7 @@ public final class ChunkSet {
   /// Reads a listing whose pages have [Limits#PAGE_ENTRIES] chunks, except the last.
   ///
   /// @param pageAfter gives the page after a chunk, or the first page
-  public static ChunkSet listed(Function<Optional<ChunkId>, List<ChunkId>> pageAfter) {
+  public static ChunkSet fromPages(Function<Optional<ChunkId>, List<ChunkId>> pageAfter) {
     LongStream.Builder locals = LongStream.builder();
     Optional<ChunkId> after = Optional.empty();
     do {
@@ -144,9 +144,9 @@ public final class ChunkSet {
 
   /// Returns the chunks in the buckets that are unchanged from the set that had these
   /// [#bucketFingerprints].
-  public ChunkSet unchangedSince(Set<Long> marks) {
+  public ChunkSet unchangedSince(Set<Long> fingerprints) {
     List<Long> own = hashes();
-    return filter(local -> marks.contains(own.get(bucket(local))));
+    return filter(local -> fingerprints.contains(own.get(bucket(local))));
   }
 
   /// One step of SplitMix64 (Steele, Lea, Flood: *Fast splittable pseudorandom number generators*,

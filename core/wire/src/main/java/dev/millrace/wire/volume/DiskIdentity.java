@@ -51,7 +51,7 @@ public record DiskIdentity(DiskId disk, NodeId node) {
     if (!matcher.matches()) {
       int version = versionOf(bytes);
       if (version > 0 && version != VERSION) {
-        throw otherVersion(where, version);
+        throw unsupportedVersionError(where, version);
       }
       throw new MillraceException(
           ErrorCode.CORRUPT_DATA,
@@ -64,7 +64,7 @@ public record DiskIdentity(DiskId disk, NodeId node) {
               .formatted(where, crc(bytes, bytes.length - CRC_LINE_BYTES), matcher.group(4)));
     }
     if (Integer.parseInt(matcher.group(1)) != VERSION) {
-      throw otherVersion(where, Integer.parseInt(matcher.group(1)));
+      throw unsupportedVersionError(where, Integer.parseInt(matcher.group(1)));
     }
     return new DiskIdentity(DiskId.parse(matcher.group(2)), NodeId.parse(matcher.group(3)));
   }
@@ -76,7 +76,7 @@ public record DiskIdentity(DiskId disk, NodeId node) {
     return matcher.lookingAt() ? Integer.parseInt(matcher.group(1)) : -1;
   }
 
-  private static MillraceException otherVersion(String where, int version) {
+  private static MillraceException unsupportedVersionError(String where, int version) {
     return new MillraceException(
         ErrorCode.HOME_VERSION,
         "%s: disk format version %s, this program reads %s: use the newer Millrace version that wrote it"

@@ -120,8 +120,9 @@ public record IndexManifest(
       return Optional.empty();
     }
     try {
-      boolean known = in.limit(length).getLong() == IndexCodec.MAGIC && in.getLong() == VERSION;
-      return known ? Optional.of(decodeBody(in)) : Optional.empty();
+      boolean isSupportedFormat =
+          in.limit(length).getLong() == IndexCodec.MAGIC && in.getLong() == VERSION;
+      return isSupportedFormat ? Optional.of(decodeBody(in)) : Optional.empty();
     } catch (BufferUnderflowException _) {
       return Optional.empty();
     }

@@ -29,7 +29,7 @@ public final class IndexPage {
   }
 
   /// The number of pages of a run.
-  public static long count(long entries) {
+  public static long pageCount(long entries) {
     return Math.ceilDiv(entries, ENTRIES);
   }
 

@@ -13,13 +13,14 @@ import java.util.Map;
 ///   unknown
 public record Inventory(
     long revision, List<DiskInfo> disks, Map<VolumeId, Holding> volumes, int volumeHeapPercent) {
-  public static final int NAMED_DAMAGES = 100;
+  public static final int MAX_LISTED_DAMAGED_CHUNKS = 100;
 
   /// The node's copy of one volume.
   ///
   /// @param damaged the number of chunks that are known to be damaged
-  /// @param someDamaged up to [#NAMED_DAMAGES] of those chunks. They are listed here because a
-  ///   census omits damaged chunks. They may be orphans, which the catalog doesn't reference
+  /// @param someDamaged up to [#MAX_LISTED_DAMAGED_CHUNKS] of those chunks. They are listed here
+  ///   because a census omits damaged chunks. They may be orphans, which the catalog doesn't
+  ///   reference
   /// @param writable false after a disk error
   /// @param overdue whether the last scrub (integrity check) is too old to rely on
   public record Holding(

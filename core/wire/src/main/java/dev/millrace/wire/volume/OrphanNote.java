@@ -30,7 +30,7 @@ public record OrphanNote(long lineage, List<Entry> entries) {
   }
 
   /// Encodes the note as an `OrphanNoteRow` protobuf message, in Base64.
-  public String text() {
+  public String encode() {
     OrphanNoteRow.Builder row = OrphanNoteRow.newBuilder().setLineage(lineage);
     for (Entry entry : entries) {
       row.addEntriesBuilder()

@@ -188,13 +188,14 @@ public final class RecordCodec {
   }
 
   private static Decoded<RecordHeader> decodeCopy(byte[] bytes, int at, ExpectedPosition expected) {
-    int magicBits = Long.bitCount((long) LONG.get(bytes, at) ^ MAGIC);
-    if (magicBits > MAGIC_BITS_MAY_DIFFER) {
+    int differingMagicBits = Long.bitCount((long) LONG.get(bytes, at) ^ MAGIC);
+    if (differingMagicBits > MAGIC_BITS_MAY_DIFFER) {
       return isAllZeros(bytes, at, HEADER_BYTES)
           ? new Decoded.Blank<>()
           : new Decoded.Damaged<>("magic: no record starts here", null);
     }
-    if (magicBits == 0 && Crc.of(bytes, at, CRC_OFFSET) == (int) INT.get(bytes, at + CRC_OFFSET)) {
+    if (differingMagicBits == 0
+        && Crc.of(bytes, at, CRC_OFFSET) == (int) INT.get(bytes, at + CRC_OFFSET)) {
       byte[] header = Arrays.copyOfRange(bytes, at, at + HEADER_BYTES);
       String wrong = firstWrongField(header, expected);
       return wrong == null

@@ -62,20 +62,20 @@ public final class VolumeCalls {
     }
   }
 
-  private static final Codec<ChunkSelection> SUBJECT =
+  private static final Codec<ChunkSelection> SELECTION_CODEC =
       Codec.of(VolumeOrder.parser(), selection -> write(selection).build(), VolumeCalls::selection);
 
   public static final Procedure<Fenced<ChunkSelection>, Done> OPEN =
-      order(Service.ORDERS, "open-volume", SUBJECT, Codec.NOTHING);
+      order(Service.ORDERS, "open-volume", SELECTION_CODEC, Codec.NOTHING);
 
   /// Orders a node to close a volume to writes.
   public static final Procedure<Fenced<ChunkSelection>, Done> FENCE =
-      order(Service.ORDERS, "fence-volume", SUBJECT, Codec.NOTHING);
+      order(Service.ORDERS, "fence-volume", SELECTION_CODEC, Codec.NOTHING);
 
   public static final Procedure<Fenced<ChunkSelection>, Done> DROP =
-      order(Service.BULK_ORDERS, "drop-volume", SUBJECT, Codec.NOTHING);
+      order(Service.BULK_ORDERS, "drop-volume", SELECTION_CODEC, Codec.NOTHING);
   public static final Procedure<Fenced<ChunkSelection>, Done> FREE =
-      order(Service.BULK_ORDERS, "free-chunks", SUBJECT, Codec.NOTHING);
+      order(Service.BULK_ORDERS, "free-chunks", SELECTION_CODEC, Codec.NOTHING);
 
   /// Orders a node to copy chunks from a source node. The response lists the chunks that the source
   /// could not supply.
@@ -90,7 +90,7 @@ public final class VolumeCalls {
                       .setSource(ValueCodec.write(pull.source().value()))
                       .build(),
               order -> new Pull(selection(order), ValueCodec.nodeId(order.getSource()))),
-          SUBJECT);
+          SELECTION_CODEC);
 
   /// Orders a node to rebuild chunks from other nodes' parts. The response lists the chunks that
   /// could not be rebuilt.
@@ -99,7 +99,7 @@ public final class VolumeCalls {
           Service.BULK_ORDERS,
           "rebuild-chunks",
           Codec.of(VolumeOrder.parser(), VolumeCalls::write, VolumeCalls::rebuild),
-          SUBJECT);
+          SELECTION_CODEC);
 
   public static final Procedure<Fenced<Comparison>, ChunkSet.Difference> CENSUS =
       order(

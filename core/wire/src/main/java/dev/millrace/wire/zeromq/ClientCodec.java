@@ -60,7 +60,7 @@ public final class ClientCodec {
   }
 
   private static ClientRequest transfer(VersionId file, ForeignProto.Transfer body) {
-    int credit = (int) requireInRange("credit", body.getCredit(), 1, ClientRequest.CREDIT);
+    int credit = (int) requireInRange("credit", body.getCredit(), 1, ClientRequest.MAX_CREDIT);
     JobId job = new JobId(file.value());
     return switch (body.getWhatCase()) {
       case FETCH -> {
@@ -157,9 +157,9 @@ public final class ClientCodec {
     return requireInRange(field, value, 0, Long.MAX_VALUE);
   }
 
-  private static long requireInRange(String field, long value, long least, long most) {
-    if (value < least || value > most) {
-      throw invalid(field + " " + value + ": outside the range " + least + " to " + most);
+  private static long requireInRange(String field, long value, long min, long max) {
+    if (value < min || value > max) {
+      throw invalid(field + " " + value + ": outside the range " + min + " to " + max);
     }
     return value;
   }

@@ -14,7 +14,7 @@ import java.util.List;
 public sealed interface ClientRequest {
   /// The maximum credit, which is the number of blocks of a transfer that may be in flight. That is
   /// 1 MiB, enough to keep ZeroMQ's encryption (CURVE) busy.
-  int CREDIT = 4;
+  int MAX_CREDIT = 4;
 
   /// Downloads a stored file.
   record Fetch(ObjectRef file, long offset, int credit) implements ClientRequest {}

@@ -38,7 +38,7 @@ final class ChunkTokenTest {
   void eachOperationIsRead() {
     for (Operation operation : Operation.values()) {
       ChunkToken token =
-          new ChunkToken(Access.toAll(operation, new VolumeId(1), 0), CLIENT, 0, 0, -1);
+          new ChunkToken(Access.toAllChunks(operation, new VolumeId(1), 0), CLIENT, 0, 0, -1);
       assertThat(ChunkToken.decode(token.encode())).contains(token);
     }
   }
@@ -46,7 +46,7 @@ final class ChunkTokenTest {
   @Test
   void whatIsNoTokenIsNotRead() {
     ChunkToken token =
-        new ChunkToken(Access.toAll(Operation.READ, new VolumeId(1), 0), CLIENT, 1, 1, 1);
+        new ChunkToken(Access.toAllChunks(Operation.READ, new VolumeId(1), 0), CLIENT, 1, 1, 1);
     assertThat(ChunkToken.decode(new byte[ChunkToken.ENCODED_BYTES])).isEmpty();
     assertThat(ChunkToken.decode(new byte[0])).isEmpty();
     for (int unknown : new int[] {0, 1, 7, 15, 23, 39}) {
@@ -72,6 +72,7 @@ final class ChunkTokenTest {
   }
 
   private static ChunkToken marked(int start) {
-    return new ChunkToken(Access.toAll(Operation.READ, new VolumeId(1), 0), CLIENT, start, 1, 1);
+    return new ChunkToken(
+        Access.toAllChunks(Operation.READ, new VolumeId(1), 0), CLIENT, start, 1, 1);
   }
 }

@@ -90,7 +90,8 @@ final class FixedVectorsTest {
     WrappedKey stored = new WrappedKey(7, Bytes.copyOf(hex(of("wrapped").getFirst()[1])));
     assertThat(keys.wrap(DataKey.of(DATA_KEY))).isEqualTo(stored);
     assertThat(keys.unwrap(stored).raw()).isEqualTo(DATA_KEY);
-    assertThat(Text.hex(keys.mark().check().toArray())).isEqualTo(of("check").getFirst()[1]);
+    assertThat(Text.hex(keys.currentFingerprint().check().toArray()))
+        .isEqualTo(of("check").getFirst()[1]);
   }
 
   @ParameterizedTest

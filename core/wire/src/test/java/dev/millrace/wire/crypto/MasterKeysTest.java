@@ -91,7 +91,7 @@ final class MasterKeysTest {
     others.addKey();
     WrappedKey second = others.newDataKey();
     assertFails(ErrorCode.KEY_MISSING, "master key 2", () -> keys.unwrap(second));
-    assertThat(keys.mark().check()).isNotEqualTo(others.mark().check());
+    assertThat(keys.currentFingerprint().check()).isNotEqualTo(others.currentFingerprint().check());
   }
 
   @Test
@@ -148,7 +148,7 @@ final class MasterKeysTest {
     String value =
         String.join(",", Files.readString(file).lines().filter(l -> !l.startsWith("#")).toList());
     MasterKeys same = MasterKeys.ofEnvironment("MILLRACE_MASTER_KEYS", value, random);
-    assertThat(same.mark().check()).isEqualTo(keys.mark().check());
+    assertThat(same.currentFingerprint().check()).isEqualTo(keys.currentFingerprint().check());
     assertFails(ErrorCode.CONFIGURATION, "environment", same::addKey);
   }
 

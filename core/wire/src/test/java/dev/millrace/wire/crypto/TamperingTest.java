@@ -120,6 +120,6 @@ final class TamperingTest {
         .isEqualTo(Limits.FRAME_BYTES - 1);
     assertThat(Arrays.copyOf(out, Limits.FRAME_BYTES - 1))
         .isEqualTo(Arrays.copyOfRange(plain, 63 * Limits.FRAME_BYTES, plain.length));
-    assertThat(cipher.framesOpened()).isEqualTo(1);
+    assertThat(cipher.framesDecrypted()).isEqualTo(1);
   }
 }

@@ -67,7 +67,7 @@ public final class AccessCommand implements Command {
       }
       AccessEntry ended =
           session.call(AccessOperations.END, new EndAccess(location.get(), idToRevoke.get()));
-      session.printResult(ended, "ended: " + line(ended));
+      session.printResult(ended, "ended: " + describeEntry(ended));
     } else {
       list(new ListAccess(location, user, false), session);
     }
@@ -101,7 +101,7 @@ public final class AccessCommand implements Command {
     }
   }
 
-  static String line(AccessEntry entry) {
+  static String describeEntry(AccessEntry entry) {
     return Printable.of(
         "%s can %s %s (%s): %s"
             .formatted(

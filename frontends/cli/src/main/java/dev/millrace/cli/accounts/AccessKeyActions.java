@@ -31,7 +31,7 @@ final class AccessKeyActions {
             Optional.of(user),
             arguments.value("--label").orElse(""),
             lifetimeMillis(arguments),
-            limit(arguments),
+            keyLimit(arguments),
             Optional.empty());
     Optional<String> chosenKeyId = arguments.value("--access-key");
     if (chosenKeyId.isPresent() != arguments.flag("--secret-stdin")) {
@@ -56,7 +56,7 @@ final class AccessKeyActions {
   }
 
   /// Parses `--only` and `--rights`, which restrict a key to some locations and permissions.
-  static Optional<KeyLimit> limit(Arguments arguments) {
+  static Optional<KeyLimit> keyLimit(Arguments arguments) {
     return UsageException.parsing(
         () -> KeyLimit.parse(arguments.value("--only"), arguments.value("--rights")));
   }

@@ -69,12 +69,12 @@ public final class AuditCommand implements Command {
       verify(arguments.value("--head"), session);
     } else if (before.isPresent()) {
       String refusal = "--delete-before applies to all entries: remove %s";
-      arguments.refuse(LISTING_OPTIONS, refusal);
-      arguments.refuse(List.of("--keep"), refusal);
+      arguments.rejectIfPresent(LISTING_OPTIONS, refusal);
+      arguments.rejectIfPresent(List.of("--keep"), refusal);
       var pruned = session.call(AuditOperations.PRUNE_AUDIT, new PruneAudit(before.get()));
       session.printResult(pruned, "deleted entries: " + pruned.entries());
     } else if (keep.isPresent()) {
-      arguments.refuse(LISTING_OPTIONS, "--keep applies to all entries: leave out %s");
+      arguments.rejectIfPresent(LISTING_OPTIONS, "--keep applies to all entries: leave out %s");
       var rule = new AuditRule(arguments.lifetimeMillis("--keep", "forever").filter(it -> it > 0));
       var pruned = session.call(AuditOperations.SET_AUDIT_RULE, rule);
       session.printResult(

@@ -29,7 +29,7 @@ final class GrantArguments {
         () -> new Rights(words.get(1), place.bucket(), place.path(), Right.parseAll(rights)));
   }
 
-  static String show(List<Grant> grants, List<String> policies) {
+  static String describe(List<Grant> grants, List<String> policies) {
     return grants.isEmpty() && policies.isEmpty()
         ? "none"
         : Stream.concat(

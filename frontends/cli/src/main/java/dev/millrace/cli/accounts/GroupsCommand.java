@@ -85,6 +85,6 @@ public final class GroupsCommand implements Command {
   }
 
   private static String rights(Group group) {
-    return GrantArguments.show(group.grants(), group.policies());
+    return GrantArguments.describe(group.grants(), group.policies());
   }
 }

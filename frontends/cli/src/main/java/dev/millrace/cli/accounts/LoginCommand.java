@@ -53,7 +53,7 @@ public final class LoginCommand implements Command {
     Optional<String> userName = arguments.value("--user");
     boolean withToken = arguments.flag("--token-stdin");
     if (withToken) {
-      arguments.refuse(
+      arguments.rejectIfPresent(
           List.of("--user", "--password-stdin", "--code"),
           "%s can't be used with --token-stdin: leave it out");
     }
@@ -75,24 +75,27 @@ public final class LoginCommand implements Command {
     Path home = session.home();
     session.access().prepareLogin(home, session.lockTimeout());
     Optional<Login> previous = Login.find(home);
-    KnownServers known = new KnownServers(home);
+    KnownServers knownServers = new KnownServers(home);
     if (secure) {
-      known.put(server, checkCertificate(server, expected, known.find(server), session));
+      knownServers.put(
+          server, checkCertificate(server, expected, knownServers.find(server), session));
     }
 
     Login current;
     try {
       current =
-          withToken ? byToken(server, known, session) : signIn(server, known, arguments, session);
+          withToken
+              ? byToken(server, knownServers, session)
+              : signIn(server, knownServers, arguments, session);
     } catch (MillraceException e) {
-      if (e.code() == ErrorCode.UNAUTHENTICATED && hasWrongPath(server, known)) {
+      if (e.code() == ErrorCode.UNAUTHENTICATED && hasWrongPath(server, knownServers)) {
         throw new MillraceException(e.code(), wrongPathMessage(server), e);
       }
       throw e;
     } catch (UsageException e) {
       // If the URL has a wrong path, the browser sign-in can't find its API routes, and fails with
       // advice to add --user. Report the real cause instead.
-      if (userName.isEmpty() && !withToken && hasWrongPath(server, known)) {
+      if (userName.isEmpty() && !withToken && hasWrongPath(server, knownServers)) {
         throw UsageException.ofProgram(wrongPathMessage(server));
       }
       throw e;
@@ -129,11 +132,11 @@ public final class LoginCommand implements Command {
   ///
   /// Release 0.2 responds in the same way because it lacks the route. The result may therefore only
   /// be used to explain a failure, never to prevent a login.
-  private static boolean hasWrongPath(URI server, KnownServers known) {
+  private static boolean hasWrongPath(URI server, KnownServers knownServers) {
     if (server.getPath().isEmpty()) {
       return false;
     }
-    try (Millrace remote = RemoteMillrace.anonymous(server, known.tls(server))) {
+    try (Millrace remote = RemoteMillrace.anonymous(server, knownServers.tls(server))) {
       return Failures.emptyOn(
               ErrorCode.UNAUTHENTICATED,
               () -> remote.call(SignInOperations.METHODS, Operation.NONE))
@@ -147,8 +150,8 @@ public final class LoginCommand implements Command {
   }
 
   private static Login signIn(
-      URI server, KnownServers known, Arguments arguments, Session session) {
-    try (Millrace remote = RemoteMillrace.anonymous(server, known.tls(server))) {
+      URI server, KnownServers knownServers, Arguments arguments, Session session) {
+    try (Millrace remote = RemoteMillrace.anonymous(server, knownServers.tls(server))) {
       AccountOperations.Issued issued =
           arguments
               .value("--user")
@@ -158,7 +161,7 @@ public final class LoginCommand implements Command {
     }
   }
 
-  private static Login byToken(URI server, KnownServers known, Session session) {
+  private static Login byToken(URI server, KnownServers knownServers, Session session) {
     // PowerShell may put a byte order mark before piped text.
     String text = Passwords.firstLine(session.terminal().in()).replace("\uFEFF", "").strip();
     if (!text.matches("[0-9a-f]{64}")) {
@@ -168,7 +171,7 @@ public final class LoginCommand implements Command {
     BearerToken token = BearerToken.parse(text);
     // Contact only the given server, not any gateways that an earlier login with this token
     // discovered.
-    var gateway = new Gateway(server, Optional.empty(), token, false, known.tls(server));
+    var gateway = new Gateway(server, Optional.empty(), token, false, knownServers.tls(server));
     try (Millrace remote = RemoteMillrace.of(gateway)) {
       return new Login(server, remote.call(AccountOperations.ME, Operation.NONE).name(), token);
     } catch (MillraceException e) {
@@ -185,28 +188,28 @@ public final class LoginCommand implements Command {
   /// Checks the server's certificate and returns the fingerprint to pin. A certificate from a
   /// trusted authority isn't pinned, because it may be renewed.
   private static Optional<Fingerprint> checkCertificate(
-      URI server, Optional<Fingerprint> expected, Optional<Fingerprint> known, Session session) {
+      URI server, Optional<Fingerprint> expected, Optional<Fingerprint> pinned, Session session) {
     CertificateTrust.Seen seen = CertificateTrust.inspect(server);
-    Fingerprint shown = seen.fingerprint();
-    if (expected.isPresent() && !expected.get().equals(shown)) {
+    Fingerprint presented = seen.fingerprint();
+    if (expected.isPresent() && !expected.get().equals(presented)) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
           "server %s: its certificate has the fingerprint %s, not the given one: check the address, and ask the server's administrator"
-              .formatted(server, shown));
+              .formatted(server, presented));
     }
-    if (expected.isEmpty() && known.isPresent() && !known.get().equals(shown)) {
-      throw CertificateTrust.refusal(server, shown, true);
+    if (expected.isEmpty() && pinned.isPresent() && !pinned.get().equals(presented)) {
+      throw CertificateTrust.refusal(server, presented, true);
     }
     if (seen.trusted()) {
       return Optional.empty();
     }
-    if (expected.isEmpty() && known.isEmpty() && !askUserToConfirm(server, shown, session)) {
-      throw CertificateTrust.refusal(server, shown, false);
+    if (expected.isEmpty() && pinned.isEmpty() && !askUserToConfirm(server, presented, session)) {
+      throw CertificateTrust.refusal(server, presented, false);
     }
-    return Optional.of(shown);
+    return Optional.of(presented);
   }
 
-  private static boolean askUserToConfirm(URI server, Fingerprint shown, Session session) {
+  private static boolean askUserToConfirm(URI server, Fingerprint presented, Session session) {
     Console console = session.console();
     if (console == null) {
       return false;
@@ -214,7 +217,7 @@ public final class LoginCommand implements Command {
     String answer =
         console.readLine(
             "The certificate of %s can't be verified. Its SHA-256 fingerprint is%n  %s%nIs this the one that 'millrace up' prints on the server? (yes/no) ",
-            server, shown);
+            server, presented);
     return answer != null && answer.strip().matches("(?i)y|yes");
   }
 }

@@ -68,7 +68,7 @@ final class LoginFlows {
       if (e.code().kind() != ErrorCode.Kind.USER) {
         throw e;
       }
-      return atProvider(server, session); // A server before release 0.4 lacks the route.
+      return byOpenIdDeviceFlow(server, session); // A server before release 0.4 lacks the route.
     }
     printInstructions(address + pending.path(), pending.userCode(), session);
     return await(
@@ -79,7 +79,7 @@ final class LoginFlows {
   }
 
   /// Signs in by the device flow of the server's OpenID provider.
-  private static Issued atProvider(Millrace server, Session session) {
+  private static Issued byOpenIdDeviceFlow(Millrace server, Session session) {
     if (!hasProvider(server)) {
       throw missingUserError();
     }

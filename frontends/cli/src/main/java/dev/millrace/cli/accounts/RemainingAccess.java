@@ -87,7 +87,7 @@ record RemainingAccess(
   }
 
   private static void describe(AccessEntry entry, List<String> lines) {
-    lines.add("  " + AccessCommand.line(entry));
+    lines.add("  " + AccessCommand.describeEntry(entry));
     String place =
         entry.place().matches("[\\w./-]+")
             ? entry.place()

@@ -85,7 +85,7 @@ public final class ShareCommand implements Command {
             arguments
                 .matching("--limit", "[1-9]\\d{0,17}", "invalid download limit: use 1 or more")
                 .map(Long::valueOf),
-            Passwords.ifGiven(arguments, session));
+            Passwords.readIfFromStdin(arguments, session));
     Link link;
     try {
       link = session.call(LinkOperations.CREATE_LINK, request);

@@ -98,7 +98,7 @@ public final class SignInCommand implements Command {
         session.printResult(
             user,
             "%s is a local account, and %s; to let the user sign in, run 'millrace users invite %s'"
-                .formatted(user.name(), UsersCommand.state(user), user.name()));
+                .formatted(user.name(), UsersCommand.stateLabel(user), user.name()));
       }
       default ->
           list(
@@ -147,7 +147,7 @@ public final class SignInCommand implements Command {
         user ->
             List.of(
                 user.name(),
-                UsersCommand.state(user),
+                UsersCommand.stateLabel(user),
                 user.external().orElseThrow().issuer(),
                 Printable.of(user.external().orElseThrow().subject())));
   }
@@ -161,13 +161,13 @@ public final class SignInCommand implements Command {
       }
       values.merge(
           pair[0],
-          pair[1].startsWith("@") ? read(pair[0], pair[1].substring(1), session) : pair[1],
+          pair[1].startsWith("@") ? readValueFile(pair[0], pair[1].substring(1), session) : pair[1],
           (first, next) -> first + "\n" + next);
     }
     return values;
   }
 
-  private static String read(String key, String file, Session session) {
+  private static String readValueFile(String key, String file, Session session) {
     try (InputStream in =
         file.equals("-") ? session.terminal().in() : Files.newInputStream(session.path(file))) {
       return new String(in.readNBytes(MAX_FILE_BYTES), UTF_8).replaceAll("^\uFEFF|\\R\\z", "");

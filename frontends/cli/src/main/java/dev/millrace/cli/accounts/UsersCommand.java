@@ -186,8 +186,8 @@ public final class UsersCommand implements Command {
         new AddUser(
             name,
             arguments.constant("--role", Role.values()).orElse(Role.USER),
-            Passwords.ifGiven(arguments, session),
-            arguments.either("--commands", "yes", "no").orElse(false),
+            Passwords.readIfFromStdin(arguments, session),
+            arguments.binaryChoice("--commands", "yes", "no").orElse(false),
             arguments.value("--full-name"),
             arguments.value("--email"));
     User user = session.call(AccountOperations.ADD_USER, request);
@@ -211,7 +211,7 @@ public final class UsersCommand implements Command {
             name,
             arguments.constant("--role", Role.values()),
             Optional.empty(),
-            arguments.either("--commands", "yes", "no"));
+            arguments.binaryChoice("--commands", "yes", "no"));
     var profile =
         new SetProfile(
             Optional.of(name), arguments.value("--full-name"), arguments.value("--email"));
@@ -236,7 +236,7 @@ public final class UsersCommand implements Command {
         "%s: uses %s; slots: %s"
             .formatted(
                 name,
-                QuotaArguments.used(usage.usedBytes(), usage.limitBytes()),
+                QuotaArguments.formatUsage(usage.usedBytes(), usage.limitBytes()),
                 usage.slots().map(Object::toString).orElse("no limit")));
   }
 
@@ -259,7 +259,7 @@ public final class UsersCommand implements Command {
             .formatted(
                 user.name(),
                 user.role().word(),
-                state(user),
+                stateLabel(user),
                 user.mayRunCommands() ? "may" : "may not"));
   }
 
@@ -271,7 +271,7 @@ public final class UsersCommand implements Command {
             List.of(
                 user.name(),
                 user.role().word(),
-                state(user),
+                stateLabel(user),
                 user.mayRunCommands() ? "yes" : "no",
                 String.join(",", user.groups()),
                 rights(user),
@@ -286,7 +286,7 @@ public final class UsersCommand implements Command {
             Optional.of(name),
             arguments.value("--label").orElse(""),
             AccessKeyActions.lifetimeMillis(arguments),
-            AccessKeyActions.limit(arguments));
+            AccessKeyActions.keyLimit(arguments));
     Issued issued = session.call(AccountOperations.CREATE_TOKEN, request);
     session.printResult(issued, issued.token());
     session.hint("the token is shown only once: send it as 'Authorization: Bearer TOKEN'");
@@ -311,7 +311,7 @@ public final class UsersCommand implements Command {
                 it.label()));
   }
 
-  static String state(User user) {
+  static String stateLabel(User user) {
     if (!user.enabled()) {
       return "disabled";
     }
@@ -321,6 +321,6 @@ public final class UsersCommand implements Command {
   private static String rights(User user) {
     return user.role() == Role.ADMINISTRATOR
         ? "all"
-        : GrantArguments.show(user.grants(), user.policies());
+        : GrantArguments.describe(user.grants(), user.policies());
   }
 }

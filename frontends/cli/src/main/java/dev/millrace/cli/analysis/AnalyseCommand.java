@@ -98,7 +98,7 @@ public final class AnalyseCommand implements Command {
     VolunteerUse volunteers = VolunteerOptions.of(arguments);
     Template template = template(arguments, session, BuiltIn.STANDARD);
     Recordings files = AnalysisArguments.recordings(arguments.words(), session);
-    List<Recordings.Found> recordings = files.found();
+    List<Recordings.Found> recordings = files.list();
     AnalysisArguments.checkAnswers(arguments, recordings);
     sum.addLeftOut(files.leftOut());
     if (volunteers.wanted()
@@ -125,7 +125,7 @@ public final class AnalyseCommand implements Command {
         if (running.size() == MAX_JOBS) {
           finishOldest(folder, session);
         }
-        session.each(
+        session.forEachItem(
             List.of(recording),
             one ->
                 running.add(
@@ -157,7 +157,7 @@ public final class AnalyseCommand implements Command {
   ///   standard template
   public static String templateArgument(
       Arguments arguments, Session session, Optional<String> currentTemplate) {
-    return TemplateJson.argument(
+    return TemplateJson.toJobArgument(
         template(
             arguments,
             session,
@@ -166,7 +166,7 @@ public final class AnalyseCommand implements Command {
 
   private static Template template(Arguments arguments, Session session, Template defaultTemplate) {
     Template given = AnalysisArguments.template(arguments, session, defaultTemplate);
-    return arguments.flag("--no-cleaned") ? given.answer("algorithm.cleaned", "false") : given;
+    return arguments.flag("--no-cleaned") ? given.withAnswer("algorithm.cleaned", "false") : given;
   }
 
   /// Reports the questions that must be answered before the recordings can be read. If several
@@ -185,8 +185,9 @@ public final class AnalyseCommand implements Command {
         || questions.values().stream()
             .flatMap(List::stream)
             .anyMatch(question -> !question.id().equals("clock.rate"))) {
-      questions.forEach(
-          (recording, own) -> AnalysisArguments.report(recording, own, isOnlyRecording, session));
+      questions.forEach((recording, recordingQuestions) ->
+          AnalysisArguments.reportQuestions(
+              recording, recordingQuestions, isOnlyRecording, session));
     }
   }
 
@@ -226,7 +227,7 @@ public final class AnalyseCommand implements Command {
     JobId computingJob = progress.job().reusedFrom().orElse(oldest.job());
     Report report;
     try {
-      report = folder.receive(oldest.name(), oldest.job());
+      report = folder.collectResults(oldest.name(), oldest.job());
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.INVALID_KEY && e.code() != ErrorCode.ACCESS_DENIED) {
         throw e;
@@ -275,7 +276,7 @@ public final class AnalyseCommand implements Command {
     table.print(session.out());
     for (Totals.Entry one : totals.recordings()) {
       cohort
-          .outcome(one.name())
+          .attentionMessage(one.name())
           .ifPresent(why -> session.line(Text.printable(one.name() + " " + why, 1000)));
     }
     cohort.proposals().forEach(session::line);

@@ -66,7 +66,7 @@ final class AnalysisArguments {
   /// Returns the template selected by `--template`, or `defaultTemplate` if there is none, with the
   /// `--answer` options applied.
   static Template template(Arguments arguments, Session session, Template defaultTemplate) {
-    return withEnvironment(
+    return expandEnvironmentName(
         applyAnswers(
             arguments
                 .value("--template")
@@ -81,14 +81,14 @@ final class AnalysisArguments {
 
   /// Expands the short name of one of the caller's environments in the template to the full name of
   /// its stored file.
-  static Template withEnvironment(Template template, Session session) {
+  static Template expandEnvironmentName(Template template, Session session) {
     return template
         .algorithm()
         .flatMap(Template.Algorithm::environment)
         .filter(name -> !name.contains("/"))
-        .map(name -> EnvironmentNames.existing(name, session))
+        .map(name -> EnvironmentNames.resolveExisting(name, session))
         .map(file ->
-            template.answer(
+            template.withAnswer(
                 "algorithm.environment", ObjectName.SCHEME + file.bucket() + "/" + file.key()))
         .orElse(template);
   }
@@ -108,20 +108,20 @@ final class AnalysisArguments {
       }
       template =
           parts.group(1) == null
-              ? template.answer(parts.group(2), parts.group(3))
-              : template.answer(new FileAnswer(parts.group(1), parts.group(2), parts.group(3)));
+              ? template.withAnswer(parts.group(2), parts.group(3))
+              : template.withAnswer(new FileAnswer(parts.group(1), parts.group(2), parts.group(3)));
     }
     return template;
   }
 
   /// Reads a template from a local or stored file, or for `-` from standard input.
   static Template read(String word, Session session) {
-    int most = TemplateJson.MAX_BYTES + 1;
+    int maxBytes = TemplateJson.MAX_BYTES + 1;
     try {
       byte[] json =
           word.equals("-")
-              ? session.terminal().in().readNBytes(most)
-              : source(word, session).bytes(0, most);
+              ? session.terminal().in().readNBytes(maxBytes)
+              : source(word, session).bytes(0, maxBytes);
       return TemplateJson.parse(new String(json, UTF_8));
     } catch (IOException e) {
       throw LocalErrors.reading(Path.of("-"), e);
@@ -154,7 +154,7 @@ final class AnalysisArguments {
       session.printNotice(
           leftOut.size() + " files were skipped in total; see report.json for the list");
     }
-    if (recordings.found().isEmpty()) {
+    if (recordings.list().isEmpty()) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_FILE,
           Text.printable(String.join(" ", words))
@@ -205,7 +205,7 @@ final class AnalysisArguments {
   ///
   /// @param isOnlyRecording whether this is the command's only recording. If not, the suggested
   ///   answers include the file name
-  static void report(
+  static void reportQuestions(
       Recordings.Found recording,
       List<FormatQuestion> questions,
       boolean isOnlyRecording,

@@ -44,7 +44,7 @@ sealed interface AnalysisFolder {
   JobId start(String name, List<Input> inputs, Template template, VolunteerUse volunteers);
 
   /// Collects the results of a successful job into the recording's folder, and returns its report.
-  Report receive(String name, JobId job);
+  Report collectResults(String name, JobId job);
 
   /// Writes a file beside the folders of the recordings.
   void put(String name, byte[] content);
@@ -54,7 +54,7 @@ sealed interface AnalysisFolder {
   static AnalysisFolder of(String typed, Session session) {
     if (!typed.startsWith(ObjectName.SCHEME)) {
       Path folder = session.path(typed).toAbsolutePath().normalize();
-      DataFolderGuard.require(folder);
+      DataFolderGuard.requireOutside(folder);
       if (Files.exists(folder) && !Files.isDirectory(folder)) {
         throw ValueParser.invalidValue(
             "-o", typed, "a file with this name already exists: specify a folder");
@@ -76,7 +76,7 @@ sealed interface AnalysisFolder {
     }
 
     @Override
-    public Report receive(String name, JobId job) {
+    public Report collectResults(String name, JobId job) {
       return Analyses.report(millrace.files(), bucket, prefix + name);
     }
 
@@ -88,7 +88,7 @@ sealed interface AnalysisFolder {
 
     @Override
     public Optional<Source> find(String name) {
-      return StoredSource.under(millrace.files(), bucket, prefix + name).stream()
+      return StoredSource.listWithPrefix(millrace.files(), bucket, prefix + name).stream()
           .filter(file -> file.ref().key().value().equals(prefix + name))
           .findAny()
           .map(Source.class::cast);
@@ -132,16 +132,16 @@ sealed interface AnalysisFolder {
     }
 
     @Override
-    public Report receive(String name, JobId job) {
+    public Report collectResults(String name, JobId job) {
       var files = session.files();
       requireNoNameConflict(name);
       Path target = folder.resolve(name);
       Set<String> received = new HashSet<>();
       boolean hadEarlierResult = Files.exists(target.resolve(Report.FILE));
       Optional<Bytes> before = read(target.resolve(Report.FILE));
-      for (StoredSource file : StoredSource.under(files, BucketName.RESULTS, job + "/")) {
+      for (StoredSource file : StoredSource.listWithPrefix(files, BucketName.RESULTS, job + "/")) {
         String path = file.ref().key().value().substring((job + "/").length());
-        refuse(path, LocalNames.forbidden(target, path));
+        failIfPresent(path, LocalNames.forbiddenReason(target, path));
         received.add(path);
         write(target.resolve(path), out -> files.get(file.ref(), ByteRange.whole(), out));
       }
@@ -174,10 +174,10 @@ sealed interface AnalysisFolder {
     }
 
     private void requireNoNameConflict(String name) {
-      refuse(name, new LocalNames(folder).conflict(name));
+      failIfPresent(name, new LocalNames(folder).conflict(name));
     }
 
-    private static void refuse(String name, Optional<String> problem) {
+    private static void failIfPresent(String name, Optional<String> problem) {
       if (problem.isPresent()) {
         throw new MillraceException(
             ErrorCode.INVALID_KEY,

@@ -30,7 +30,7 @@ final class CohortOutput {
   private final Map<String, Integer> proposals = new TreeMap<>();
 
   void add(String name, Report report) {
-    FindingFormatter.proposal(report)
+    FindingFormatter.templateSuggestion(report)
         .ifPresent(text ->
             proposals.merge(
                 text + ": try --template " + report.proposedTemplate().orElseThrow(),
@@ -45,7 +45,7 @@ final class CohortOutput {
 
   /// Returns the outcome of a completed recording and the first reason for it, or empty if nothing
   /// needs attention.
-  Optional<String> outcome(String name) {
+  Optional<String> attentionMessage(String name) {
     return Stream.ofNullable(summaries.get(name))
         .filter(summary -> summary.failure().isEmpty())
         .flatMap(summary -> summary.persons().stream())
@@ -53,8 +53,8 @@ final class CohortOutput {
         .flatMap(person ->
             person.reasons().stream()
                 .findFirst()
-                .map(
-                    why -> (needsLook(person) ? "needs a look: " : "could not be judged: ") + why));
+                .map(why ->
+                    (needsReview(person) ? "needs a look: " : "could not be judged: ") + why));
   }
 
   /// Returns a line for each analysis template that may suit some of the recordings better than the
@@ -65,7 +65,7 @@ final class CohortOutput {
         .toList();
   }
 
-  private static boolean needsLook(PersonSummary person) {
+  private static boolean needsReview(PersonSummary person) {
     return person
         .assessment()
         .filter(one -> one.outcome() == Assessment.Outcome.NEEDS_LOOK)
@@ -73,7 +73,10 @@ final class CohortOutput {
   }
 
   void write(List<Recordings.Found> recordings, AnalysisFolder folder, Session session) {
-    if (folder.find(CohortTable.FILE).filter(file -> !CohortTable.isTable(file)).isPresent()) {
+    if (folder
+        .find(CohortTable.FILE)
+        .filter(file -> !CohortTable.isCohortTable(file))
+        .isPresent()) {
       session.printNotice(
           "cohort.csv: it was not written because the folder already contains an unrelated file with this name: rename that file and try again");
       return;
@@ -85,12 +88,12 @@ final class CohortOutput {
           summaries.computeIfAbsent(
               recording.name(),
               name -> Summaries.failed(main.name(), failures.getOrDefault(name, "")));
-      table.add(recording.name(), parent(main), main.name(), summary);
+      table.add(recording.name(), parentFolderName(main), main.name(), summary);
     }
     folder.put(CohortTable.FILE, table.toCsv());
   }
 
-  private static String parent(Source file) {
+  private static String parentFolderName(Source file) {
     String path =
         file instanceof StoredSource stored
             ? stored.ref().bucket() + "/" + stored.ref().key()

@@ -17,7 +17,7 @@ import java.util.Optional;
 /// A local file that belongs to a patient recording. It is open only during a read.
 record LocalSource(Path path, long sizeBytes) implements Source {
   static LocalSource of(Path path) {
-    DataFolderGuard.require(path);
+    DataFolderGuard.requireOutside(path);
     try {
       long size = Files.size(path);
       if (!SpecialFiles.isFile(path)) {

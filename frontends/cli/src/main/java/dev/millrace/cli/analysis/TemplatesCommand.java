@@ -39,11 +39,11 @@ public final class TemplatesCommand implements Command {
       case "propose" -> propose(arguments, session);
       case "add" -> {
         Template read =
-            AnalysisArguments.withEnvironment(
+            AnalysisArguments.expandEnvironmentName(
                 AnalysisArguments.read(arguments.word(1), session), session);
         var added =
             new Templates(session.millrace())
-                .add(read.answer("name", arguments.value("--name").orElse(read.name())));
+                .add(read.withAnswer("name", arguments.value("--name").orElse(read.name())));
         session.printResult(
             added, "added template " + added.name() + ", revision " + added.revision());
       }
@@ -68,13 +68,13 @@ public final class TemplatesCommand implements Command {
   private static void propose(Arguments arguments, Session session) {
     Template given = AnalysisArguments.template(arguments, session, BuiltIn.STANDARD);
     Recordings.Found recording =
-        AnalysisArguments.recordings(List.of(arguments.word(1)), session).found().getFirst();
+        AnalysisArguments.recordings(List.of(arguments.word(1)), session).list().getFirst();
     try {
       TemplateProposal proposal = recording.propose(given, Layout.Depth.COMPLETE);
       print(
-          proposal.template().answer("name", arguments.value("--name").orElse("proposed")),
+          proposal.template().withAnswer("name", arguments.value("--name").orElse("proposed")),
           session);
-      AnalysisArguments.report(recording, proposal.questions(), true, session);
+      AnalysisArguments.reportQuestions(recording, proposal.questions(), true, session);
     } catch (UnreadableTableException e) {
       throw new MillraceException(ErrorCode.BAD_INPUT, String.valueOf(e.getMessage()), e);
     }

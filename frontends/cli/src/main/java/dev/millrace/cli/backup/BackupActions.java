@@ -80,7 +80,7 @@ final class BackupActions {
     return arguments.flag(TargetArguments.KEY_OPTION);
   }
 
-  private String target() {
+  private String targetArgument() {
     if (arguments.words().size() < 2) {
       throw new UsageException("each target has its own recovery key: specify the target");
     }
@@ -90,7 +90,7 @@ final class BackupActions {
   private List<String> targets() {
     List<String> targets =
         arguments.words().size() > 1 || hasRecoveryKey()
-            ? List.of(target())
+            ? List.of(targetArgument())
             : status().targets().stream().map(TargetStatus::target).toList();
     if (targets.isEmpty()) {
       throw new MillraceException(
@@ -105,13 +105,13 @@ final class BackupActions {
         ? session
             .access()
             .backup(
-                target(),
-                TargetArguments.variables(target(), arguments.value("--as-of"), session),
+                targetArgument(),
+                TargetArguments.variables(targetArgument(), arguments.value("--as-of"), session),
                 TargetArguments.recoveryKey(session))
         : session
             .access()
             .backup(
-                store().call(BackupOperations.SEALED_TARGET, new OfTarget(target())),
+                store().call(BackupOperations.SEALED_TARGET, new OfTarget(targetArgument())),
                 session.home());
   }
 
@@ -124,8 +124,8 @@ final class BackupActions {
   void init() {
     var request =
         new AddTarget(
-            target(),
-            TargetArguments.variables(target(), session),
+            targetArgument(),
+            TargetArguments.variables(targetArgument(), session),
             hasRecoveryKey() ? Optional.of(TargetArguments.recoveryKey(session)) : Optional.empty(),
             arguments.value("--disk"),
             flagOrEmpty("--keep-files"));
@@ -146,7 +146,8 @@ final class BackupActions {
   }
 
   void replaceKey() {
-    AddedTarget changed = store().call(BackupOperations.REPLACE_KEY, new OfTarget(target()));
+    AddedTarget changed =
+        store().call(BackupOperations.REPLACE_KEY, new OfTarget(targetArgument()));
     session.printResult(
         changed,
         BackupText.recoveryKey(changed.recoveryKey().orElseThrow())
@@ -155,7 +156,8 @@ final class BackupActions {
 
   void forget() {
     BackupReport report =
-        runTask(StartBackupTask.forget(target(), arguments.word(2), arguments.flag("--force")));
+        runTask(
+            StartBackupTask.forget(targetArgument(), arguments.word(2), arguments.flag("--force")));
     BackupText.print(
         report,
         "forgot "
@@ -166,22 +168,22 @@ final class BackupActions {
   void remove() {
     Optional<String> disk = arguments.value("--disk");
     if (disk.isPresent()) {
-      var _ = store().call(BackupOperations.REMOVE_DISK, new OfDisk(target(), disk.get()));
+      var _ = store().call(BackupOperations.REMOVE_DISK, new OfDisk(targetArgument(), disk.get()));
       session.printResult(
-          Map.of("removed", target(), "disk", disk.get()),
+          Map.of("removed", targetArgument(), "disk", disk.get()),
           "removed disk '%s' from the rotation; its snapshots were not deleted"
               .formatted(Printable.of(disk.get())));
       return;
     }
-    var _ = store().call(BackupOperations.REMOVE_TARGET, new OfTarget(target()));
+    var _ = store().call(BackupOperations.REMOVE_TARGET, new OfTarget(targetArgument()));
     session.printResult(
-        Map.of("removed", target()),
+        Map.of("removed", targetArgument()),
         "this store no longer backs up to %s; its snapshots were not deleted"
-            .formatted(Printable.of(target())));
+            .formatted(Printable.of(targetArgument())));
   }
 
   /// Returns the snapshot selected by `--snapshot` or `--at`, or empty for the newest.
-  private Optional<String> snapshot(Supplier<SnapshotList> all) {
+  private Optional<String> selectedSnapshot(Supplier<SnapshotList> all) {
     if (arguments.flag("--at") && arguments.flag("--snapshot")) {
       throw new UsageException("--at and --snapshot can't be combined: use only one of them");
     }
@@ -217,7 +219,7 @@ final class BackupActions {
   private SnapshotList snapshots(BackupReader reader) {
     if (!hasRecoveryKey()) {
       try {
-        return store().call(BackupOperations.SNAPSHOTS, new OfTarget(target()));
+        return store().call(BackupOperations.SNAPSHOTS, new OfTarget(targetArgument()));
       } catch (MillraceException e) {
         session.stop().check();
       }
@@ -230,7 +232,7 @@ final class BackupActions {
   private void readFiles(BiConsumer<BackupReader, Optional<String>> work) {
     BackupReader reader = reader();
     try {
-      work.accept(reader, snapshot(() -> snapshots(reader)));
+      work.accept(reader, selectedSnapshot(() -> snapshots(reader)));
     } finally {
       if (reader.percentToVerify().isPresent() && !session.stop().requested()) {
         session.printNotice(
@@ -239,7 +241,10 @@ final class BackupActions {
           var _ =
               runTask(
                   new StartBackupTask(
-                      BackupAction.VERIFY, target(), reader.percentToVerify(), Optional.empty()));
+                      BackupAction.VERIFY,
+                      targetArgument(),
+                      reader.percentToVerify(),
+                      Optional.empty()));
         }
       }
     }
@@ -255,7 +260,7 @@ final class BackupActions {
       throw new UsageException(
           "--as-of can't restore directly into the store: restore the files to a local folder, then upload it with 'millrace put'");
     }
-    String target = target();
+    String target = targetArgument();
     if (hasRecoveryKey()
         && status().targets().stream().noneMatch(it -> it.target().equals(target))) {
       throw new MillraceException(
@@ -266,7 +271,7 @@ final class BackupActions {
     var request =
         StoreDestination.request(
             arguments,
-            snapshot(() -> store().call(BackupOperations.SNAPSHOTS, new OfTarget(target))));
+            selectedSnapshot(() -> store().call(BackupOperations.SNAPSHOTS, new OfTarget(target))));
     StoreDestination.print(request, runTask(StartBackupTask.get(target, request)), session);
   }
 
@@ -287,7 +292,7 @@ final class BackupActions {
                 ? reader().snapshots()
                 : store().call(BackupOperations.SNAPSHOTS, new OfTarget(target));
         all.addAll(found.snapshots());
-        BackupText.report(found.failures(), session);
+        BackupText.reportFailures(found.failures(), session);
       } catch (MillraceException e) {
         session.report(e);
       }
@@ -325,7 +330,7 @@ final class BackupActions {
       BackupText.printReports(
           BackupAction.VERIFY,
           false,
-          Map.of(target(), withProgress(listener -> reader.verify(percent, listener))),
+          Map.of(targetArgument(), withProgress(listener -> reader.verify(percent, listener))),
           session);
     } else {
       onEachTarget(BackupAction.VERIFY);
@@ -360,7 +365,7 @@ final class BackupActions {
     try (Progress progress = session.progress("backup " + arguments.word(0), false)) {
       return work.apply((doneBytes, totalBytes) -> {
         session.stop().check();
-        progress.at(doneBytes, totalBytes > 0 ? totalBytes : -1, "");
+        progress.update(doneBytes, totalBytes > 0 ? totalBytes : -1, "");
       });
     }
   }

@@ -123,9 +123,9 @@ final class BackupDownload {
 
   private void write(SavedFile file, Path destination, Progress progress) {
     if (file.attributes().link() && file.sizeBytes() <= SymbolicLink.MAX_BYTES) {
-      var leadsTo = new ByteArrayOutputStream();
-      file.content().accept(leadsTo);
-      SymbolicLink.make(destination, leadsTo.toByteArray(), file.attributes());
+      var linkTarget = new ByteArrayOutputStream();
+      file.content().accept(linkTarget);
+      SymbolicLink.create(destination, linkTarget.toByteArray(), file.attributes());
       Optional.ofNullable(folder).ifPresent(KeyFolder::forgetCheckedFolders);
     } else {
       try (AtomicFile local =
@@ -138,7 +138,8 @@ final class BackupDownload {
                     destination,
                     local,
                     session.stop(),
-                    done -> progress.at(bytes + done, name.folder() ? -1 : file.sizeBytes(), "")));
+                    done ->
+                        progress.update(bytes + done, name.folder() ? -1 : file.sizeBytes(), "")));
         local.commit(!name.folder());
       }
     }

@@ -39,10 +39,10 @@ public final class BackupText {
     return "backup: "
         + (status.targets().isEmpty()
             ? "none is set up; get started with 'millrace backup init TARGET'"
-            : state(status.lastGoodMillis(), readBackMillis(status), session));
+            : state(status.lastGoodMillis(), lastVerifiedMillis(status), session));
   }
 
-  private static Optional<Long> readBackMillis(BackupStatus status) {
+  private static Optional<Long> lastVerifiedMillis(BackupStatus status) {
     return status.targets().stream().flatMap(it -> it.readBackMillis().stream()).max(Long::compare);
   }
 
@@ -68,7 +68,7 @@ public final class BackupText {
         "age_s", status.lastGoodMillis().map(millis -> ageMillis(millis) / 1000).orElse(null));
     fields.put(
         "read_back_age_s",
-        readBackMillis(status).map(millis -> ageMillis(millis) / 1000).orElse(null));
+        lastVerifiedMillis(status).map(millis -> ageMillis(millis) / 1000).orElse(null));
     fields.put("paused", status.paused().isPresent());
     return fields;
   }
@@ -172,16 +172,18 @@ public final class BackupText {
     byTarget.forEach((target, report) -> {
       if (!session.json() && report.failures().isEmpty()) {
         session.line(
-            Printable.of(target) + ": " + (dryRun ? plan(report) : success(action, report)));
+            Printable.of(target)
+                + ": "
+                + (dryRun ? describePrunePlan(report) : success(action, report)));
       }
       if (!session.json()) {
         report.notes().forEach(note -> session.line("  " + Printable.of(note)));
       }
-      report(report.failures(), session);
+      reportFailures(report.failures(), session);
     });
   }
 
-  private static String plan(BackupReport report) {
+  private static String describePrunePlan(BackupReport report) {
     return "would remove %s, keep %s, and free about %s"
         .formatted(
             count(report, "removedSnapshots", "snapshot"),
@@ -241,10 +243,10 @@ public final class BackupText {
             .flatMap(lines -> lines)
             .map(Printable::of)
             .collect(Collectors.joining("\n")));
-    report(report.failures(), session);
+    reportFailures(report.failures(), session);
   }
 
-  static void report(List<String> failures, Session session) {
+  static void reportFailures(List<String> failures, Session session) {
     failures.forEach(why -> session.report(ErrorCode.IO_ERROR, why));
   }
 

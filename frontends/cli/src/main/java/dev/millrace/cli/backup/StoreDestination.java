@@ -35,19 +35,20 @@ final class StoreDestination {
           "-o '%s': use mr://BUCKET/PREFIX/ for the store, or begin a local path with ./"
               .formatted(Printable.of(output)));
     }
-    arguments.refuse(STORE_ONLY_OPTIONS, "%s works only with -o mr://BUCKET/PREFIX/");
+    arguments.rejectIfPresent(STORE_ONLY_OPTIONS, "%s works only with -o mr://BUCKET/PREFIX/");
     return false;
   }
 
   static GetFiles request(Arguments arguments, Optional<String> snapshot) {
     ObjectName from = ObjectName.parse(arguments.word(2));
     ObjectName to = ObjectName.parse(arguments.value("--output").orElseThrow());
-    String ending = from.folder() == to.folder() ? "" : from.folder() ? "/" : from.lastName();
+    String destinationSuffix =
+        from.folder() == to.folder() ? "" : from.folder() ? "/" : from.lastName();
     return new GetFiles(
         snapshot,
         from.bucket() + "/" + from.path(),
         List.of(),
-        to.bucket() + "/" + to.path() + ending,
+        to.bucket() + "/" + to.path() + destinationSuffix,
         arguments.flag("--versions"),
         arguments.flag("--replace"),
         arguments.flag("--dry-run"),
@@ -58,7 +59,7 @@ final class StoreDestination {
 
   static void print(GetFiles request, BackupReport report, Session session) {
     if (report.snapshot().isEmpty()) {
-      BackupText.report(report.failures(), session);
+      BackupText.reportFailures(report.failures(), session);
       return;
     }
     ToLongFunction<String> figure = name -> report.figures().getOrDefault(name, 0L);

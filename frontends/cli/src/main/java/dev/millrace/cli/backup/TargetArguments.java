@@ -40,13 +40,14 @@ public final class TargetArguments {
 
   /// Matches a recovery key inside other text: eight groups of seven characters, joined by hyphens.
   private static final Pattern KEY_IN_TEXT = Pattern.compile("\\w{7}(-\\w{7}){7}");
+
   private static final int MAX_KEY_BYTES = 16 << 10;
 
   private TargetArguments() {}
 
   /// Converts the typed target to the normalised address by which the store identifies it.
   public static String address(String word, Session session) {
-    Syntax.requireText("TARGET", word);
+    Syntax.requireValidUtf8("TARGET", word);
     if (word.isBlank()) {
       throw new UsageException("the target is empty: specify a folder, or http[s]://HOST/BUCKET");
     }

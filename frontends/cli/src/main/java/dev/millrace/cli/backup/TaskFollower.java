@@ -58,7 +58,7 @@ final class TaskFollower {
     BackupTask task = started;
     try {
       while (task.report().isEmpty()) {
-        listener.at(task.doneBytes(), task.totalBytes());
+        listener.report(task.doneBytes(), task.totalBytes());
         task = poll(id);
       }
       return task.report().get();

@@ -54,7 +54,7 @@ public final class ImportCommand implements Command {
       MinioUsersImport.run(arguments, session);
       return;
     }
-    Syntax.requireText("URL", arguments.word(1));
+    Syntax.requireValidUtf8("URL", arguments.word(1));
     S3Address address = UsageException.parsing(() -> S3Address.parse(arguments.word(1)));
     Optional<BucketName> to = arguments.value("--to").map(BucketName::new);
     if (to.isPresent() && address.bucket().isEmpty()) {
@@ -78,7 +78,7 @@ public final class ImportCommand implements Command {
         report.attempt(
             bucket,
             () -> {
-              BucketName target = to.orElseGet(() -> sameName(bucket));
+              BucketName target = to.orElseGet(() -> asBucketName(bucket));
               var work =
                   new BucketImport(run, server, bucket, address.prefix(), target, workers(session));
               report.begin(target);
@@ -101,7 +101,7 @@ public final class ImportCommand implements Command {
     }
   }
 
-  private static BucketName sameName(String bucket) {
+  private static BucketName asBucketName(String bucket) {
     try {
       return new BucketName(bucket);
     } catch (MillraceException e) {

@@ -158,7 +158,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
 
   @GuardedBy("this")
   private void updateProgress() {
-    progress.at(
+    progress.update(
         receivedBytes,
         -1,
         (versions + markers + alreadyImported)

@@ -52,7 +52,7 @@ public final class KeepCommand implements Command {
   public void run(Arguments arguments, Session session) {
     BucketName bucket = BucketArguments.bucket(arguments.word(0));
     Optional<Long> oldVersions = arguments.lifetimeMillis("--old-versions", ALWAYS);
-    Optional<Boolean> byRequests = arguments.either("--files", BY_REQUESTS, ALWAYS);
+    Optional<Boolean> byRequests = arguments.binaryChoice("--files", BY_REQUESTS, ALWAYS);
     if (oldVersions.isEmpty() && byRequests.isEmpty()) {
       KeepRule rule = session.call(RetentionOperations.GET_KEEP_RULE, new OfBucket(bucket));
       Versioning versioning = versioning(bucket, session);
@@ -132,7 +132,7 @@ public final class KeepCommand implements Command {
   }
 
   private static String text(KeepRule rule, Versioning versioning) {
-    String period = Durations.text(rule.periodMillis());
+    String period = Durations.format(rule.periodMillis());
     String files =
         rule.byRequests()
             ? "by requests (%s from creation for each download, at least %s)"
@@ -155,7 +155,7 @@ public final class KeepCommand implements Command {
   private static String oldVersions(KeepRule rule) {
     Optional<String> age =
         rule.oldVersionsMillis()
-            .map(millis -> Durations.text(millis) + " after they were replaced or deleted");
+            .map(millis -> Durations.format(millis) + " after they were replaced or deleted");
     String byKeepRule =
         rule.byRequests()
             ? "by requests" + age.map(text -> ", and at least " + text).orElse("")

@@ -28,28 +28,28 @@ public final class MakeBucketCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
     Optional<StoragePolicy> policy =
-        arguments.value("--policy").map(text -> PolicyArguments.read(text, arguments, session));
-    List<Bucket> made = new ArrayList<>();
-    session.each(
+        arguments.value("--policy").map(text -> PolicyArguments.parse(text, arguments, session));
+    List<Bucket> created = new ArrayList<>();
+    session.forEachItem(
         BucketArguments.buckets(arguments.words()),
         name -> {
           Bucket bucket = session.files().createBucket(name, policy);
-          made.add(bucket);
+          created.add(bucket);
           if (policy.isEmpty() && bucket.policy().equals(new StoragePolicy.Replicated(1))) {
             session.printNotice(
                 "bucket '"
                     + bucket.name()
                     + "': it keeps one copy of each file because there is only one node: back up any files that you can't afford to lose");
           } else if (!session.json()) {
-            int machines = PolicyArguments.machines(session);
+            int machines = PolicyArguments.machineCount(session);
             if (bucket.policy() instanceof StoragePolicy.Erasure
                 || PolicyAdvice.suggestion(machines).isPresent()) {
-              PolicyArguments.explain(bucket, session, machines);
+              PolicyArguments.printExplanation(bucket, session, machines);
             }
           }
         });
     if (session.json()) {
-      session.printJson(made.stream(), JsonViews::bucket);
+      session.printJson(created.stream(), JsonViews::bucket);
     }
   }
 }

@@ -27,7 +27,7 @@ public final class PolicyArguments {
   ///
   /// @throws MillraceException PRECONDITION_FAILED if the policy needs more copies than there are
   ///   failure domains and `--force` isn't given
-  static StoragePolicy read(String text, Arguments arguments, Session session) {
+  static StoragePolicy parse(String text, Arguments arguments, Session session) {
     StoragePolicy policy = UsageException.parsing(() -> StoragePolicy.parse(text));
     if (policy instanceof StoragePolicy.Replicated(int copies) && !arguments.flag("--force")) {
       long domains = session.cluster().status().map(ClusterStatus::domains).orElse(1L);
@@ -43,7 +43,7 @@ public final class PolicyArguments {
 
   /// Prints the storage overhead and fault tolerance of a bucket's policy, with advice for the
   /// current number of machines.
-  static void explain(Bucket bucket, Session session, int machines) {
+  static void printExplanation(Bucket bucket, Session session, int machines) {
     StoragePolicy policy = bucket.policy();
     Optional<String> advice =
         policy instanceof StoragePolicy.Erasure
@@ -57,7 +57,7 @@ public final class PolicyArguments {
 
   /// Returns the number of failure domains that store data, or 0 outside a cluster or if the caller
   /// isn't allowed to see it.
-  static int machines(Session session) {
+  static int machineCount(Session session) {
     try {
       return session.cluster().status().map(ClusterStatus::domains).orElse(0L).intValue();
     } catch (MillraceException _) {

@@ -32,9 +32,9 @@ public final class PolicyCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
     BucketName name = BucketArguments.bucket(arguments.word(0));
-    Optional<Boolean> fullWrites = arguments.either("--full-writes", ALWAYS, IF_POSSIBLE);
+    Optional<Boolean> fullWrites = arguments.binaryChoice("--full-writes", ALWAYS, IF_POSSIBLE);
     Optional<StoragePolicy> policy =
-        arguments.optionalWord(1).map(text -> PolicyArguments.read(text, arguments, session));
+        arguments.optionalWord(1).map(text -> PolicyArguments.parse(text, arguments, session));
     List<Bucket> all = session.files().buckets();
     Bucket before =
         all.stream()
@@ -54,9 +54,9 @@ public final class PolicyCommand implements Command {
         JsonViews.bucket(bucket),
         "%s: %s, full writes %s"
             .formatted(name, bucket.policy(), bucket.fullWrites() ? ALWAYS : IF_POSSIBLE));
-    int machines = session.json() ? 0 : PolicyArguments.machines(session);
+    int machines = session.json() ? 0 : PolicyArguments.machineCount(session);
     if (machines > 0) {
-      PolicyArguments.explain(bucket, session, machines);
+      PolicyArguments.printExplanation(bucket, session, machines);
     }
     if (!bucket.policy().equals(before.policy())) {
       session.printNotice(

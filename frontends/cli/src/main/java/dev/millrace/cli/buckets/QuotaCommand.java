@@ -44,7 +44,8 @@ public final class QuotaCommand implements Command {
         usage,
         String.join(
             "\n",
-            "size                " + QuotaArguments.used(usage.usedBytes(), usage.limitBytes()),
+            "size                "
+                + QuotaArguments.formatUsage(usage.usedBytes(), usage.limitBytes()),
             "files               "
                 + usage.usedFiles()
                 + usage.limitFiles().map(limit -> " of " + limit).orElse(", no limit"),

@@ -23,7 +23,7 @@ public final class RemoveBucketCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
     List<BucketName> removed = new ArrayList<>();
-    session.each(
+    session.forEachItem(
         BucketArguments.buckets(arguments.words()),
         bucket -> {
           session.files().deleteBucket(bucket);

@@ -55,11 +55,11 @@ public final class AlertsCommand implements Command {
     Optional<String> webhook = Optional.empty();
     Optional<String> email = arguments.value("--email");
     if (arguments.flag("--no-email")) {
-      arguments.refuse(List.of("--email"), "%s can't be used with --no-email: choose one");
+      arguments.rejectIfPresent(List.of("--email"), "%s can't be used with --no-email: choose one");
       email = Optional.of("");
     }
     if (arguments.flag("--no-webhook")) {
-      arguments.refuse(
+      arguments.rejectIfPresent(
           List.of("--webhook-stdin"), "%s can't be used with --no-webhook: choose one");
       webhook = Optional.of("");
     } else if (arguments.flag("--webhook-stdin")) {

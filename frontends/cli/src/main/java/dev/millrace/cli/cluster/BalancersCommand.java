@@ -35,8 +35,8 @@ public final class BalancersCommand implements Command {
     }
   }
 
-  private static void row(Table table, String name, Optional<Post> held, Session session) {
-    held.ifPresentOrElse(
+  private static void row(Table table, String name, Optional<Post> post, Session session) {
+    post.ifPresentOrElse(
         it ->
             table.row(
                 name, it.node().brief(), it.pid(), it.epoch(), session.time(it.sinceMillis())),

@@ -60,7 +60,8 @@ public final class DisksCommand implements Command {
       return;
     }
     List<DiskInfo> added = new ArrayList<>();
-    session.each(paths, path -> added.add(session.atOwnNode(node -> node.addDisk(path))));
+    session.forEachItem(
+        paths, path -> added.add(session.callAtLocalNode(node -> node.addDisk(path))));
     if (session.json() || !added.isEmpty()) {
       show(added, session);
     }
@@ -68,11 +69,11 @@ public final class DisksCommand implements Command {
 
   private static void remove(List<String> paths, Session session) {
     List<String> removed = new ArrayList<>();
-    session.each(
+    session.forEachItem(
         paths,
         path ->
             removed.add(
-                session.atOwnNode(node -> {
+                session.callAtLocalNode(node -> {
                   node.removeDisk(path);
                   return path;
                 })));
@@ -89,7 +90,7 @@ public final class DisksCommand implements Command {
   }
 
   private static String requireUtf8(Path path) {
-    if (!PathNames.isText(path)) {
+    if (!PathNames.isValidUtf8(path)) {
       throw MillraceException.invalid(
           "disk " + PathNames.shown(path) + ": its name is not valid UTF-8: rename it");
     }

@@ -49,6 +49,6 @@ public final class DrainCommand implements Command {
     }
     return Optional.of(
         "the volumes of node %s to move%s"
-            .formatted(node.brief(), ClusterText.repairing(status.redundancy())));
+            .formatted(node.brief(), ClusterText.repairSuffix(status.redundancy())));
   }
 }

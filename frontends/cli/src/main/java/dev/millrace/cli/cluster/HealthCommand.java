@@ -62,7 +62,7 @@ public final class HealthCommand implements Command {
     if (ledger.countedMillis() > 0) {
       out.line("counted: " + session.time(ledger.countedMillis()));
     }
-    cluster.ifPresent(status -> policies(session, (int) status.domains()));
+    cluster.ifPresent(status -> printPolicies(session, (int) status.domains()));
     backup.ifPresent(status -> out.line(BackupText.summary(status, session)));
     print(
         report.problems(),
@@ -92,7 +92,7 @@ public final class HealthCommand implements Command {
 
   /// Prints the overhead and fault tolerance of the erasure codes in use, or suggests a code if
   /// none is used.
-  private static void policies(Session session, int machines) {
+  private static void printPolicies(Session session, int machines) {
     List<StoragePolicy> used =
         PolicyArguments.erasureCodedBuckets(session).stream()
             .map(Bucket::policy)

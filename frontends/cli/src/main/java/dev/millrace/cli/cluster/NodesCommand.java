@@ -33,7 +33,8 @@ public final class NodesCommand implements Command {
         for (NodeStatus node : status.nodes()) {
           out.element(ClusterJsonViews.node(node, status.leads(node.member().id())));
           node.foreignWorkers()
-              .forEach(worker -> out.element(ClusterJsonViews.foreign(worker, node.member())));
+              .forEach(
+                  worker -> out.element(ClusterJsonViews.foreignWorker(worker, node.member())));
         }
       }
       return;

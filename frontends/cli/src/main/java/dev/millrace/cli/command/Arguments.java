@@ -36,7 +36,7 @@ public final class Arguments {
 
   /// Returns the typed arguments plus additional options, which can only be looked up by their long
   /// names.
-  public Arguments with(Set<String> flags, Map<String, List<String>> values) {
+  public Arguments withExtraOptions(Set<String> flags, Map<String, List<String>> values) {
     return new Arguments(parsed, subcommands, flags, values);
   }
 
@@ -57,7 +57,7 @@ public final class Arguments {
         given.add("--" + option.getLongOpt());
       }
     }
-    return subcommands.ignored(this, given);
+    return subcommands.ignoredOptions(this, given);
   }
 
   /// Whether an option is given, with or without a value.
@@ -92,7 +92,7 @@ public final class Arguments {
   /// Throws a usage error if any of these options is given.
   ///
   /// @param message the error message, in which `%s` is replaced by the first such option
-  public void refuse(List<String> options, String message) {
+  public void rejectIfPresent(List<String> options, String message) {
     for (String option : options) {
       if (flag(option)) {
         throw new UsageException(message.replace("%s", option));
@@ -165,7 +165,7 @@ public final class Arguments {
 
   /// Reads an option that has two allowed values, passed as the parameters `yes` and `no`. Returns
   /// true for the first and false for the second.
-  public Optional<Boolean> either(String option, String yes, String no) {
+  public Optional<Boolean> binaryChoice(String option, String yes, String no) {
     return value(option).map(text -> ValueParser.oneOf(option, text, yes, no).equals(yes));
   }
 

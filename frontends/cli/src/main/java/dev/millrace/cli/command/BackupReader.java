@@ -19,7 +19,7 @@ public interface BackupReader {
   /// operation.
   interface ProgressListener {
     /// Reports progress. `totalBytes` is 0 while it is not known.
-    void at(long doneBytes, long totalBytes);
+    void report(long doneBytes, long totalBytes);
   }
 
   /// A file in a snapshot.

@@ -31,7 +31,7 @@ public final class Durations {
   }
 
   /// Formats a duration as [#parse] reads it, using the largest unit that divides it evenly.
-  public static String text(long millis) {
+  public static String format(long millis) {
     for (String unit : List.of("d", "h", "min", "s")) {
       long unitMillis = parse("1" + unit).orElseThrow().toMillis();
       if (millis % unitMillis == 0) {

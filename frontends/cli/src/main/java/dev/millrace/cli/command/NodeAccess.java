@@ -34,7 +34,7 @@ public interface NodeAccess {
   /// even if that node doesn't serve the API.
   ///
   /// @return empty, without making the call, if the home doesn't belong to a cluster node
-  <T> Optional<T> atMember(Path home, Function<Admin, T> call);
+  <T> Optional<T> callAtLocalMember(Path home, Function<Admin, T> call);
 
   /// Creates the home's folder before a login is saved in it. Fails with PRECONDITION_FAILED if the
   /// login would hide the home's data or node.
@@ -51,7 +51,7 @@ public interface NodeAccess {
   }
 
   /// Returns the error for a feature that the portable client doesn't include.
-  static MillraceException needsNode(String what) {
+  static MillraceException needsNodeError(String what) {
     return new MillraceException(
         ErrorCode.UNSUPPORTED,
         what

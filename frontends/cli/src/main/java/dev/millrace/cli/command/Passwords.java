@@ -28,7 +28,7 @@ public final class Passwords {
   }
 
   /// Reads a password only if `--password-stdin` is given.
-  public static Optional<String> ifGiven(Arguments arguments, Session session) {
+  public static Optional<String> readIfFromStdin(Arguments arguments, Session session) {
     return arguments.flag("--password-stdin")
         ? Optional.of(read(arguments, session))
         : Optional.empty();

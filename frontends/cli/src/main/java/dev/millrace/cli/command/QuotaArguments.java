@@ -29,7 +29,7 @@ public final class QuotaArguments {
         .map(text -> text.equals("none") ? QuotaOperations.NO_LIMIT : Long.parseLong(text));
   }
 
-  public static String used(long bytes, Optional<Long> limit) {
+  public static String formatUsage(long bytes, Optional<Long> limit) {
     return ByteUnits.format(bytes)
         + limit.map(most -> " of " + ByteUnits.format(most)).orElse(", no limit");
   }

@@ -44,7 +44,7 @@ public record SelectedObjects(BucketName bucket, KeySelection selection, boolean
   }
 
   /// The objects under the folder with this name.
-  public SelectedObjects folder() {
+  public SelectedObjects asFolder() {
     return selection.wildcards() || selection.under()
         ? this
         : new SelectedObjects(
@@ -81,7 +81,7 @@ public record SelectedObjects(BucketName bucket, KeySelection selection, boolean
     if (selection.under()) {
       return NotFoundErrors.prefix(toString(), bucket);
     }
-    if (selection.single() && folder().list(files).hasNext()) {
+    if (selection.single() && asFolder().list(files).hasNext()) {
       return new MillraceException(
           ErrorCode.NO_SUCH_KEY,
           this + ": no such object: add --recursive if you meant the folder");

@@ -136,12 +136,12 @@ public final class Session implements AutoCloseable {
     Path home =
         path(typed
                 .or(() -> variable("MILLRACE_HOME"))
-                .or(this::usualHome)
+                .or(this::defaultHome)
                 .orElseThrow(() ->
                     new UsageException(
                         "no home: neither MILLRACE_HOME nor HOME is set: add --home DIR")))
             .normalize();
-    if (!PathNames.isText(home)) {
+    if (!PathNames.isValidUtf8(home)) {
       throw MillraceException.invalid(
           "home %s: its name is not valid UTF-8: choose another with --home or MILLRACE_HOME"
               .formatted(PathNames.shown(home)));
@@ -150,7 +150,7 @@ public final class Session implements AutoCloseable {
   }
 
   /// Returns `~/.millrace`, or empty when this user has no home folder.
-  private Optional<String> usualHome() {
+  private Optional<String> defaultHome() {
     return variable("HOME")
         .or(() -> Optional.ofNullable(System.getProperty("user.home")))
         .filter(folder -> !folder.equals("?"))
@@ -211,8 +211,8 @@ public final class Session implements AutoCloseable {
   }
 
   /// Makes an admin call that concerns only this home's own node, rather than the whole cluster.
-  public <T> T atOwnNode(Function<Admin, T> call) {
-    return access.atMember(home(), call).orElseGet(() -> call.apply(millrace().admin()));
+  public <T> T callAtLocalNode(Function<Admin, T> call) {
+    return access.callAtLocalMember(home(), call).orElseGet(() -> call.apply(millrace().admin()));
   }
 
   public ClusterAdmin cluster() {
@@ -370,18 +370,18 @@ public final class Session implements AutoCloseable {
 
   /// Runs `action` for each item. A failure that affects only one item is reported, and the others
   /// are still processed. A failure that affects all of them is thrown.
-  public <T> void each(Iterable<T> items, Consumer<T> action) {
-    each(items, action, this::report);
+  public <T> void forEachItem(Iterable<T> items, Consumer<T> action) {
+    forEachItem(items, action, this::report);
   }
 
   /// Runs `action` for each item, and passes a failure that affects only that item to
   /// `onItemFailure`.
-  public <T> void each(
+  public <T> void forEachItem(
       Iterable<T> items, Consumer<T> action, Consumer<MillraceException> onItemFailure) {
-    for (T thing : items) {
+    for (T item : items) {
       stop.check();
       try {
-        action.accept(thing);
+        action.accept(item);
       } catch (MillraceException e) {
         switch (e.code()) {
           case NO_SUCH_BUCKET,

@@ -36,16 +36,16 @@ record Subcommands(String command, List<String> usages) {
 
   /// Returns those of the given options that the chosen action doesn't use, although [#choose]
   /// accepts them. Scripts may pass them, so they cause a warning rather than an error.
-  List<String> ignored(Arguments arguments, List<String> given) {
+  List<String> ignoredOptions(Arguments arguments, List<String> given) {
     if (given.isEmpty()) {
       return List.of();
     }
     String action = choose(arguments);
-    List<String> ownTokens =
+    List<String> actionTokens =
         List.of((action.isEmpty() ? usages.getFirst() : usageOf(action)).split(" ", -1));
     List<String> allTokens = List.of(String.join(" ", usages).split(" ", -1));
     return given.stream()
-        .filter(option -> !ownTokens.contains(allTokens.contains(option) ? option : "--*"))
+        .filter(option -> !actionTokens.contains(allTokens.contains(option) ? option : "--*"))
         .toList();
   }
 
@@ -71,7 +71,7 @@ record Subcommands(String command, List<String> usages) {
     if (name(first).isEmpty() && !withoutOptions(first).isEmpty()) {
       return first;
     }
-    throw ValueParser.notAmong(ValueParser.WORD, word, names);
+    throw ValueParser.notAmongError(ValueParser.WORD, word, names);
   }
 
   private void checkCount(List<String> words, String usage) {

@@ -170,7 +170,7 @@ public final class Syntax {
   }
 
   /// Returns the help lines for the options that every command accepts.
-  public static List<OptionLine> common() {
+  public static List<OptionLine> commonOptionLines() {
     return new Syntax("", "").lines(true);
   }
 
@@ -236,7 +236,7 @@ public final class Syntax {
 
   /// Reorders the arguments: first the command's own options, then `--`, then everything else.
   private List<String> optionsFirst(List<String> args) {
-    List<String> own = new ArrayList<>();
+    List<String> commandOptions = new ArrayList<>();
     List<String> words = new ArrayList<>();
     for (var rest = args.iterator(); rest.hasNext(); ) {
       String word = rest.next();
@@ -245,17 +245,17 @@ public final class Syntax {
       } else if (looksLikeOption(word)
           && (words.size() < unknownOptionsAllowedAfter
               || options.hasOption(word.split("=", 2)[0]))) {
-        own.add(word);
+        commandOptions.add(word);
         if (options.hasOption(word) && options.getOption(word).hasArg() && rest.hasNext()) {
-          own.add(rest.next());
+          commandOptions.add(rest.next());
         }
       } else {
         words.add(word);
       }
     }
-    own.add("--");
-    own.addAll(words);
-    return own;
+    commandOptions.add("--");
+    commandOptions.addAll(words);
+    return commandOptions;
   }
 
   private static boolean looksLikeOption(String word) {
@@ -300,14 +300,14 @@ public final class Syntax {
     for (Option option : given) {
       // Options that take a file name are exempt, because file names can contain any bytes.
       if (option.hasArg() && !FILE_LABELS.contains(option.getArgName())) {
-        requireText("option", longName(option) + "=" + option.getValue(""));
+        requireValidUtf8("option", longName(option) + "=" + option.getValue(""));
       }
     }
   }
 
   /// Rejects text that isn't valid UTF-8, because it would be altered on its way to the node.
-  public static void requireText(String what, String typed) {
-    if (RawText.isIn(typed)) {
+  public static void requireValidUtf8(String what, String typed) {
+    if (RawText.hasInvalidUtf8(typed)) {
       throw new UsageException(
           what + " '" + Text.printable(typed) + "' is not valid UTF-8: write it in UTF-8");
     }

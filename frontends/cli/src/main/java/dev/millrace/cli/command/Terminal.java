@@ -62,12 +62,12 @@ public record Terminal(
     }
 
     /// Lets the next Ctrl-C run `action` on another thread, instead of stopping the command.
-    default Registration insteadOfNext(Runnable action) {
+    default Registration interceptNextCtrlC(Runnable action) {
       return () -> {};
     }
 
-    /// Like [#insteadOfNext], for the next SIGTERM and the next SIGHUP.
-    default Registration insteadOfTermination(Runnable action) {
+    /// Like [#interceptNextCtrlC], for the next SIGTERM and the next SIGHUP.
+    default Registration interceptNextTermination(Runnable action) {
       return () -> {};
     }
   }

@@ -34,7 +34,7 @@ public final class UsageException extends RuntimeException {
   }
 
   /// Whether the message is complete, so that no help page needs to be mentioned.
-  public boolean whole() {
+  public boolean hasCompleteMessage() {
     return complete;
   }
 }

@@ -31,10 +31,10 @@ public final class ValueParser {
     }
   }
 
-  /// Parses a number from 1 to `most`.
-  public static int count(String name, String text, int most) {
-    if (!text.matches("[1-9]\\d{0,8}") || Integer.parseInt(text) > most) {
-      throw invalidValue(name, text, "use a number from 1 to " + most);
+  /// Parses a number from 1 to `max`.
+  public static int count(String name, String text, int max) {
+    if (!text.matches("[1-9]\\d{0,8}") || Integer.parseInt(text) > max) {
+      throw invalidValue(name, text, "use a number from 1 to " + max);
     }
     return Integer.parseInt(text);
   }
@@ -42,7 +42,7 @@ public final class ValueParser {
   /// Returns `text` if it is one of the allowed words.
   public static String oneOf(String name, String text, String... allowed) {
     if (!List.of(allowed).contains(text)) {
-      throw notAmong(name, text, List.of(allowed));
+      throw notAmongError(name, text, List.of(allowed));
     }
     return text;
   }
@@ -54,14 +54,14 @@ public final class ValueParser {
       words.add(Printable.word(constant));
     }
     if (!words.contains(text)) {
-      throw notAmong(name, text, words);
+      throw notAmongError(name, text, words);
     }
     return allowed[words.indexOf(text)];
   }
 
-  static UsageException notAmong(String name, String text, List<String> allowed) {
+  static UsageException notAmongError(String name, String text, List<String> allowed) {
     Optional<String> guess =
-        SpellingSuggestion.of(text, allowed).map("did you mean '%s'?"::formatted);
+        SpellingSuggestion.closest(text, allowed).map("did you mean '%s'?"::formatted);
     return invalidValue(name, text, guess.orElse("use " + alternatives(allowed)));
   }
 

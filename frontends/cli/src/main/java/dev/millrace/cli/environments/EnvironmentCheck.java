@@ -45,7 +45,7 @@ final class EnvironmentCheck {
   }
 
   /// Checks a packed environment.
-  static void archive(String source, Path file, StopSignal stop) throws IOException {
+  static void checkArchive(String source, Path file, StopSignal stop) throws IOException {
     EnvironmentCheck check = new EnvironmentCheck(source);
     try (InputStream bytes = Files.newInputStream(file)) {
       try (var tar = new TarArchiveInputStream(Compression.decompress(bytes))) {
@@ -107,7 +107,7 @@ final class EnvironmentCheck {
       }
     } else if (name.equals("pyvenv.cfg")) {
       String home = find(BASE_PYTHON, content).orElse("");
-      if (!isOnWorkers(home)) {
+      if (!isInSystemFolder(home)) {
         throw refused(
             "it needs the Python in '%s', which is not available in the sandbox: create it on Linux with '/usr/bin/python3 -m venv', or add an environment.yml"
                 .formatted(Text.printable(home)));
@@ -116,7 +116,7 @@ final class EnvironmentCheck {
   }
 
   /// Whether this path is in a system folder, where a sandbox exposes the worker's own files.
-  static boolean isOnWorkers(String path) {
+  static boolean isInSystemFolder(String path) {
     return path.matches("(?s)/(usr|bin|sbin|lib|lib64)(/.*)?");
   }
 

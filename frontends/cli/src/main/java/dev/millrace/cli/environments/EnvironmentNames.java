@@ -24,7 +24,7 @@ public final class EnvironmentNames {
 
   /// Resolves a name. A name that contains `/` is the `BUCKET/KEY` of any stored file, and any
   /// other name is looked up in the caller's own folder.
-  static ObjectRef of(String typedName, Session session) {
+  static ObjectRef resolve(String typedName, Session session) {
     if (typedName.startsWith(ImageReference.SCHEME)) {
       throw ValueParser.invalidValue(
           "environment",
@@ -46,14 +46,14 @@ public final class EnvironmentNames {
           typedName,
           "invalid name: use letters, digits and . _ + -, or write BUCKET/KEY");
     }
-    ObjectName folder = ownFolder(session);
+    ObjectName folder = callersFolder(session);
     return ObjectRef.current(folder.bucket(), new ObjectKey(folder.path() + typedName));
   }
 
   /// Returns the folder for the caller's own environments, which is in the account's bucket. The
   /// built-in local administrator (`Caller.HOME`) uses a system bucket instead, because it has no
   /// bucket of its own and any user could have created one with a well-known name.
-  static ObjectName ownFolder(Session session) {
+  static ObjectName callersFolder(Session session) {
     String account = session.call(AccountOperations.ME, new None()).name();
     return new ObjectName(
         account.equals(Caller.HOME.name()) ? BucketName.PROGRAMS : new BucketName(account),
@@ -62,8 +62,8 @@ public final class EnvironmentNames {
 
   /// Resolves an environment that must exist. The result doesn't specify a version, so each job
   /// uses the current one.
-  public static ObjectRef existing(String typedName, Session session) {
-    ObjectRef name = of(typedName, session);
+  public static ObjectRef resolveExisting(String typedName, Session session) {
+    ObjectRef name = resolve(typedName, session);
     try {
       var _ = session.files().stat(name);
       return name;
@@ -81,7 +81,7 @@ public final class EnvironmentNames {
 
   /// Returns the current version, if there is one. Call this before building or pulling an
   /// environment, so that a wrong name is reported at once.
-  static Optional<ObjectInfo> current(String typedName, ObjectRef name, Session session) {
+  static Optional<ObjectInfo> currentVersion(String typedName, ObjectRef name, Session session) {
     try {
       return Optional.of(session.files().stat(name));
     } catch (MillraceException e) {

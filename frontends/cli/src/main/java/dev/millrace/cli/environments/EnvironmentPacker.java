@@ -58,7 +58,7 @@ final class EnvironmentPacker {
       throw check.refused(
           "an environment from Windows can't run on the workers: create it on Linux");
     }
-    if (EnvironmentCheck.isOnWorkers(root.toString())) {
+    if (EnvironmentCheck.isInSystemFolder(root.toString())) {
       throw check.refused(
           "it is in a system folder, where it can't be mounted in the sandbox: create it in another folder, or pack it with conda-pack");
     }
@@ -75,7 +75,7 @@ final class EnvironmentPacker {
       for (Path path : walk.skip(1).sorted().toList()) {
         session.stop().check();
         add(path, tar);
-        progress.at(tar.getBytesWritten(), -1, "");
+        progress.update(tar.getBytesWritten(), -1, "");
       }
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
@@ -105,7 +105,7 @@ final class EnvironmentPacker {
     if (file.isOther() || name.equals(ProgramFiles.PREFIXES)) {
       return;
     }
-    if (!PathNames.isText(path)) {
+    if (!PathNames.isValidUtf8(path)) {
       throw check.refused(
           "the name of '" + PathNames.shown(path) + "' is not valid UTF-8: rename it");
     }
@@ -133,7 +133,7 @@ final class EnvironmentPacker {
     Path target = Files.readSymbolicLink(path);
     Path reached = path.resolveSibling(target).normalize();
     if (prefixes.stream().noneMatch(reached::startsWith)
-        && !EnvironmentCheck.isOnWorkers(reached.toString())
+        && !EnvironmentCheck.isInSystemFolder(reached.toString())
         && Files.exists(path)) {
       linksLeadingOutside.add(name);
     }

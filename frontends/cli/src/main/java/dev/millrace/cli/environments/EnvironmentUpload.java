@@ -57,7 +57,7 @@ final class EnvironmentUpload implements AutoCloseable {
         image.map(now ->
             known.isEmpty()
                 ? now
-                : covers(known.get(), now)
+                : hasAllNamesOf(known.get(), now)
                     ? known.get()
                     : now.alsoKnownAs(known.get().digests(), known.get().references()));
     if (before.isPresent()
@@ -68,17 +68,17 @@ final class EnvironmentUpload implements AutoCloseable {
     }
     try (Progress progress = session.progress("store", false)) {
       return new Uploads(session, false)
-          .stream(
+          .uploadStream(
               archive.input(),
               name.bucket(),
               name.key(),
               merged.map(ImageInfo::metadata).orElse(Map.of()),
               condition,
-              bytes -> progress.at(bytes, archive.sizeBytes(), ""));
+              bytes -> progress.update(bytes, archive.sizeBytes(), ""));
     }
   }
 
-  private static boolean covers(ImageInfo known, ImageInfo added) {
+  private static boolean hasAllNamesOf(ImageInfo known, ImageInfo added) {
     return known.digests().containsAll(added.digests())
         && known.references().containsAll(added.references());
   }

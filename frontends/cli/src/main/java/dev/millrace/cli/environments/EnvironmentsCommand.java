@@ -79,8 +79,8 @@ public final class EnvironmentsCommand implements Command {
 
   private static void add(Arguments arguments, Session session) {
     String word = arguments.word(1);
-    ObjectRef name = EnvironmentNames.of(word, session);
-    Optional<ObjectInfo> before = EnvironmentNames.current(word, name, session);
+    ObjectRef name = EnvironmentNames.resolve(word, session);
+    Optional<ObjectInfo> before = EnvironmentNames.currentVersion(word, name, session);
     ObjectInfo stored;
     try (var upload = new EnvironmentUpload(session)) {
       Optional<ImageInfo> image = write(arguments, upload.output(), session);
@@ -114,13 +114,14 @@ public final class EnvironmentsCommand implements Command {
             .map(text -> ImageReference.parse(text).toString())
             .toList();
     if (source.startsWith(ImageReference.SCHEME)) {
-      arguments.refuse(List.of("--image"), "%s works only with an archive: remove the option");
+      arguments.rejectIfPresent(
+          List.of("--image"), "%s works only with an archive: remove the option");
       ImageInfo image =
           new ImageImport(session, platform)
               .pull(ImageReference.parse(source), login(arguments, session), archive);
       return Optional.of(withReferences(image, references));
     }
-    arguments.refuse(
+    arguments.rejectIfPresent(
         List.of("--user", "--password-stdin"),
         "%s works only with docker://REFERENCE: remove the option");
     Path path = session.path(source);
@@ -142,7 +143,7 @@ public final class EnvironmentsCommand implements Command {
                 .read(source, path, arguments.value("--image"), archive);
         return Optional.of(withReferences(image, references));
       }
-      arguments.refuse(
+      arguments.rejectIfPresent(
           List.of("--image", "--reference", "--platform"),
           "%s works only with a container image: remove the option");
       pack(source, path, archive, session);
@@ -155,18 +156,19 @@ public final class EnvironmentsCommand implements Command {
   private static Optional<ImageImport.Login> login(Arguments arguments, Session session) {
     Optional<String> user = arguments.value("--user");
     if (user.isEmpty()) {
-      arguments.refuse(List.of("--password-stdin"), "%s requires a user name: add --user NAME");
+      arguments.rejectIfPresent(
+          List.of("--password-stdin"), "%s requires a user name: add --user NAME");
     }
     return user.map(name -> new ImageImport.Login(name, Passwords.read(arguments, session)));
   }
 
   private static ImageInfo withReferences(ImageInfo image, List<String> references) {
-    ImageInfo named = image.alsoKnownAs(List.of(), references);
-    if (!named.references().containsAll(references)) {
+    ImageInfo withNewReferences = image.alsoKnownAs(List.of(), references);
+    if (!withNewReferences.references().containsAll(references)) {
       throw MillraceException.invalid(
           "--reference: there are too many to record: add the image again under another name for the rest");
     }
-    return named;
+    return withNewReferences;
   }
 
   private static void pack(String source, Path path, OutputStream archive, Session session)
@@ -174,7 +176,7 @@ public final class EnvironmentsCommand implements Command {
     if (Files.isDirectory(path)) {
       new EnvironmentPacker(source, path, session).pack(archive);
     } else if (!source.matches("(?is).*\\.ya?ml")) {
-      EnvironmentCheck.archive(source, path, session.stop());
+      EnvironmentCheck.checkArchive(source, path, session.stop());
       Files.copy(path, archive);
     } else {
       Path file = path.toRealPath();
@@ -191,7 +193,7 @@ public final class EnvironmentsCommand implements Command {
   }
 
   private static void remove(String word, Session session) {
-    ObjectRef name = EnvironmentNames.existing(word, session);
+    ObjectRef name = EnvironmentNames.resolveExisting(word, session);
     var files = session.files();
     if (name.bucket().system()) { // System buckets never expire old versions.
       for (VersionInfo version : files.versions(name.bucket(), name.key()).reversed()) {
@@ -207,7 +209,7 @@ public final class EnvironmentsCommand implements Command {
 
   private static void list(Optional<String> word, Session session) {
     ObjectName folder =
-        word.map(ObjectName::parse).orElseGet(() -> EnvironmentNames.ownFolder(session));
+        word.map(ObjectName::parse).orElseGet(() -> EnvironmentNames.callersFolder(session));
     List<Row> rows = new ArrayList<>();
     StoredListing.all(session.files(), folder.bucket(), folder.path())
         .forEachRemaining(item -> {

@@ -112,28 +112,28 @@ public final class StoredImages {
 
   private Optional<ObjectInfo> search(String word) {
     if (word.startsWith(ObjectName.SCHEME)) {
-      return stat(files, EnvironmentNames.of(word, session)).filter(has(_ -> true));
+      return stat(files, EnvironmentNames.resolve(word, session)).filter(isImageWhere(_ -> true));
     }
-    ObjectName folder = EnvironmentNames.ownFolder(session);
+    ObjectName folder = EnvironmentNames.callersFolder(session);
     List<ObjectInfo> all = environments(folder);
     Optional<ImageReference> reference = ImageReference.tryParse(word);
     return all.stream()
         .filter(
-            has(image ->
+            isImageWhere(image ->
                 image.id().equals(word)
                     || image.id().equals("sha256:" + word)
                     || reference.filter(image::matches).isPresent()))
         .max(Comparator.comparingLong(ObjectInfo::sequence))
         .or(() ->
             all.stream()
-                .filter(has(_ -> true))
+                .filter(isImageWhere(_ -> true))
                 .filter(file -> file.key().value().equals(folder.path() + word))
                 .findFirst());
   }
 
   /// Lists all of the caller's images.
   public List<ImageInfo> all() {
-    return environments(EnvironmentNames.ownFolder(session)).stream()
+    return environments(EnvironmentNames.callersFolder(session)).stream()
         .flatMap(file -> ImageInfo.in(file.metadata()).stream())
         .toList();
   }
@@ -155,7 +155,7 @@ public final class StoredImages {
     return all;
   }
 
-  private static Predicate<ObjectInfo> has(Predicate<ImageInfo> test) {
+  private static Predicate<ObjectInfo> isImageWhere(Predicate<ImageInfo> test) {
     return file -> ImageInfo.in(file.metadata()).filter(test).isPresent();
   }
 
@@ -165,7 +165,7 @@ public final class StoredImages {
       var head = new ByteArrayOutputStream();
       var _ = files.get(file.ref(), new ByteRange.Between(0, length - 1), head);
       Optional<ImageConfig> config =
-          ImageConfig.inArchive(new ByteArrayInputStream(head.toByteArray()));
+          ImageConfig.readFromStoredImage(new ByteArrayInputStream(head.toByteArray()));
       Optional<ImageInfo> info = ImageInfo.in(file.metadata());
       if (config.isPresent() && info.isPresent()) {
         return new Image(file.ref(), info.get(), config.get(), file.sizeBytes());
@@ -177,8 +177,8 @@ public final class StoredImages {
   }
 
   private Image pullOnce(ImageReference reference) {
-    var mine = new CompletableFuture<Image>();
-    CompletableFuture<Image> running = pulls.putIfAbsent(reference, mine);
+    var newPull = new CompletableFuture<Image>();
+    CompletableFuture<Image> running = pulls.putIfAbsent(reference, newPull);
     if (running != null) {
       try {
         return running.join();
@@ -188,19 +188,19 @@ public final class StoredImages {
     }
     try {
       Image image = load(pull(reference));
-      mine.complete(image);
+      newPull.complete(image);
       return image;
     } catch (RuntimeException | Error e) {
-      pulls.remove(reference, mine);
-      mine.completeExceptionally(e);
+      pulls.remove(reference, newPull);
+      newPull.completeExceptionally(e);
       throw e;
     }
   }
 
   private ObjectInfo pull(ImageReference reference) {
     String word = nameFor(reference);
-    ObjectRef name = EnvironmentNames.of(word, session);
-    Optional<ObjectInfo> before = EnvironmentNames.current(word, name, session);
+    ObjectRef name = EnvironmentNames.resolve(word, session);
+    Optional<ObjectInfo> before = EnvironmentNames.currentVersion(word, name, session);
     session.printNotice("pulling %s into the environment %s".formatted(reference, word));
     try (var upload = new EnvironmentUpload(session)) {
       ImageInfo image =
@@ -217,7 +217,9 @@ public final class StoredImages {
         if (e.code() != ErrorCode.PRECONDITION_FAILED) {
           throw e;
         }
-        return stat(files, name).filter(has(it -> it.matches(reference))).orElseThrow(() -> e);
+        return stat(files, name)
+            .filter(isImageWhere(it -> it.matches(reference)))
+            .orElseThrow(() -> e);
       }
     }
   }

@@ -53,8 +53,8 @@ final class AccountChanges {
   ///
   /// @param newest how many of the file's newest versions and delete markers to undo
   /// @param obstacle why the file can't be restored, and the remedy
-  /// @param doubt why the outcome may be wrong
-  record Undo(int newest, Optional<String> obstacle, Optional<String> doubt) {
+  /// @param warning why the outcome may be wrong
+  record Undo(int newest, Optional<String> obstacle, Optional<String> warning) {
     static Undo refused(String why) {
       return new Undo(0, Optional.of(why), Optional.empty());
     }
@@ -79,7 +79,7 @@ final class AccountChanges {
   private final Map<VersionId, String> deleters = new HashMap<>();
 
   /// The versions that the account wrote after the requested time.
-  private final Set<VersionId> ownWrites = new HashSet<>();
+  private final Set<VersionId> writesByUser = new HashSet<>();
 
   private final Set<VersionId> copySources = new HashSet<>();
   private final Map<JobId, String> jobOwners = new HashMap<>();
@@ -88,11 +88,11 @@ final class AccountChanges {
   /// The versions that any account wrote to each key after the requested time.
   private final Map<ObjectKey, List<VersionId>> written = new HashMap<>();
 
-  /// The keys that the account has changed and that haven't been passed to `visit` yet.
+  /// The keys that the account has changed and that haven't been passed to `markVisited` yet.
   private final Set<ObjectKey> unvisitedChangedKeys = new LinkedHashSet<>();
 
   private final boolean includeUnselectedNames;
-  private final List<Move> ownMoves = new ArrayList<>();
+  private final List<Move> movesByUser = new ArrayList<>();
   private boolean userActed;
 
   private AccountChanges(
@@ -151,18 +151,18 @@ final class AccountChanges {
       }
       case "delete" -> {
         id(entry.subject()).ifPresent(id -> deleters.put(id, entry.user()));
-        if (isOwn(entry)) {
+        if (isRecentActionByUser(entry)) {
           version(entry.subject()).ifPresent(it -> unvisitedChangedKeys.add(it.key));
         }
       }
       case "run" -> entry.job().ifPresent(job -> jobOwners.put(job, entry.user()));
       case "move" -> {
-        if (isOwn(entry)) {
-          ownMoves.add(new Move(entry.sources().getFirst(), entry.target().orElseThrow()));
+        if (isRecentActionByUser(entry)) {
+          movesByUser.add(new Move(entry.sources().getFirst(), entry.target().orElseThrow()));
         }
       }
       case "destroy" -> {
-        if (isOwn(entry)) {
+        if (isRecentActionByUser(entry)) {
           version(entry.subject())
               .ifPresent(
                   it -> destroyed.computeIfAbsent(it.key, _ -> new ArrayList<>()).add(it.id));
@@ -172,7 +172,7 @@ final class AccountChanges {
     }
   }
 
-  private boolean isOwn(AuditEntry entry) {
+  private boolean isRecentActionByUser(AuditEntry entry) {
     return entry.user().equals(user) && entry.timeMillis() > sinceMillis;
   }
 
@@ -184,8 +184,8 @@ final class AccountChanges {
     version(subject)
         .ifPresent(it -> {
           written.computeIfAbsent(it.key, _ -> new ArrayList<>()).add(it.id);
-          if (isOwn(entry)) {
-            ownWrites.add(it.id);
+          if (isRecentActionByUser(entry)) {
+            writesByUser.add(it.id);
             unvisitedChangedKeys.add(it.key);
           }
         });
@@ -207,26 +207,28 @@ final class AccountChanges {
   }
 
   /// Records that a key's version history still exists, under this name or another.
-  void visit(ObjectKey key) {
+  void markVisited(ObjectKey key) {
     unvisitedChangedKeys.remove(key);
   }
 
   /// Whether the account has moved a version history to or from this key.
-  boolean moved(ObjectKey key, Past past) {
+  boolean wasMovedByUser(ObjectKey key, Past past) {
     String name = selected.bucket() + "/" + key;
-    return past.departure().filter(it -> moved(name, it.to())).isPresent()
-        || past.formerNames().values().stream().distinct().anyMatch(from -> moved(from, name));
+    return past.departure().filter(it -> wasMovedByUser(name, it.to())).isPresent()
+        || past.formerNames().values().stream()
+            .distinct()
+            .anyMatch(from -> wasMovedByUser(from, name));
   }
 
   /// Whether this key was the source of one of the account's moves.
   boolean movedFrom(ObjectKey key) {
-    return ownMoves.stream().anyMatch(it -> it.appliesTo(selected.bucket() + "/" + key));
+    return movesByUser.stream().anyMatch(it -> it.appliesTo(selected.bucket() + "/" + key));
   }
 
   /// Whether a sequence of the account's own moves leads from one name to the other.
-  private boolean moved(String from, String to) {
+  private boolean wasMovedByUser(String from, String to) {
     Set<String> reached = new HashSet<>(Set.of(from));
-    for (Move move : ownMoves.reversed()) {
+    for (Move move : movesByUser.reversed()) {
       reached.addAll(
           reached.stream()
               .filter(move::appliesTo)
@@ -295,7 +297,7 @@ final class AccountChanges {
   /// destroyed.
   ///
   /// @param history the file's versions and delete markers, newest first
-  Undo undo(List<Listed> history, Past past) {
+  Undo planUndo(List<Listed> history, Past past) {
     List<Optional<String>> authors = new ArrayList<>();
     while (authors.size() < history.size()
         && history.get(authors.size()).storedMillis() > sinceMillis) {
@@ -310,7 +312,8 @@ final class AccountChanges {
     int newest = first == 0 ? end : 0;
     Optional<Listed> result = history.stream().skip(newest).findFirst();
     List<VersionId> missingVersions = destroyed.remove(history.getFirst().key());
-    if (missingVersions != null && destroyedOthers(missingVersions, result.map(Listed::version))) {
+    if (missingVersions != null
+        && destroyedOthersWork(missingVersions, result.map(Listed::version))) {
       return Undo.refused(destroyedMessage());
     }
     Optional<HistoryGap> gap =
@@ -319,7 +322,7 @@ final class AccountChanges {
             .flatMap(it -> Stream.ofNullable(past.gaps().get(it.version().toString())))
             .filter(it ->
                 it.contains(sinceMillis)
-                    || (it.fromMillis() > sinceMillis && !lacksOnlyOwnWrites(history)))
+                    || (it.fromMillis() > sinceMillis && !lacksOnlyWritesByUser(history)))
             .findFirst();
     if (gap.isPresent()) {
       return Undo.refused(RestorePlanner.gapMessage(gap.get()));
@@ -329,7 +332,7 @@ final class AccountChanges {
       boolean undone =
           before
               .filter(it -> !it.deleteMarker())
-              .map(it -> RestorePlanner.same(files, selected, current, it))
+              .map(it -> RestorePlanner.isSameFile(files, selected, current, it))
               .orElse(current.deleteMarker());
       return undone
           ? new Undo(0, Optional.empty(), Optional.empty())
@@ -349,11 +352,11 @@ final class AccountChanges {
 
   /// Whether the log explains a gap in the history after the requested time: some versions are
   /// missing, and the account wrote all of them.
-  private boolean lacksOnlyOwnWrites(List<Listed> history) {
+  private boolean lacksOnlyWritesByUser(List<Listed> history) {
     Set<VersionId> missingVersions =
         new HashSet<>(written.getOrDefault(history.getFirst().key(), List.of()));
     history.forEach(it -> missingVersions.remove(it.version()));
-    return !missingVersions.isEmpty() && ownWrites.containsAll(missingVersions);
+    return !missingVersions.isEmpty() && writesByUser.containsAll(missingVersions);
   }
 
   /// Returns a message, with the reason and the remedy, for each changed file that has no versions
@@ -364,7 +367,7 @@ final class AccountChanges {
   List<String> problemsOfVanishedFiles(boolean withMoves) {
     List<String> problems = new ArrayList<>();
     destroyed.forEach((key, missingVersions) -> {
-      if (destroyedOthers(missingVersions, Optional.empty())) {
+      if (destroyedOthersWork(missingVersions, Optional.empty())) {
         problems.add(selected.bucket() + "/" + key + ": " + destroyedMessage());
       }
     });
@@ -373,8 +376,8 @@ final class AccountChanges {
         .forEach(key ->
             problems.add(
                 "%s/%s: %s changed or deleted it, and none of its versions is left: %s"
-                    .formatted(selected.bucket(), key, user, RestorePlanner.FROM_BACKUP)));
-    ownMoves.stream()
+                    .formatted(selected.bucket(), key, user, RestorePlanner.BACKUP_ADVICE)));
+    movesByUser.stream()
         .filter(it -> withMoves && (overlapsSelection(it.from) || overlapsSelection(it.to)))
         .forEach(it ->
             problems.add(
@@ -383,17 +386,18 @@ final class AccountChanges {
     return problems;
   }
 
-  /// Whether any destroyed version was newer than the surviving version `left` and wasn't the
+  /// Whether any destroyed version was newer than the surviving version `survivor` and wasn't the
   /// account's own work.
-  private boolean destroyedOthers(List<VersionId> missingVersions, Optional<VersionId> left) {
+  private boolean destroyedOthersWork(
+      List<VersionId> missingVersions, Optional<VersionId> survivor) {
     return missingVersions.stream()
-        .filter(id -> !ownWrites.contains(id))
+        .filter(id -> !writesByUser.contains(id))
         .filter(id -> !user.equals(deleters.get(id)) || copySources.contains(id))
-        .anyMatch(id -> left.map(it -> id.compareTo(it) > 0).orElse(true));
+        .anyMatch(id -> survivor.map(it -> id.compareTo(it) > 0).orElse(true));
   }
 
   private String destroyedMessage() {
-    return user + " destroyed its earlier version: " + RestorePlanner.FROM_BACKUP;
+    return user + " destroyed its earlier version: " + RestorePlanner.BACKUP_ADVICE;
   }
 
   private Optional<String> author(List<Listed> history, int index) {

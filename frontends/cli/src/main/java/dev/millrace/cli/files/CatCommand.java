@@ -38,7 +38,7 @@ public final class CatCommand implements Command {
       throw new UsageException(
           "cat prints file contents and doesn't support --json: use get -o, or stat");
     }
-    session.each(
+    session.forEachItem(
         ObjectName.parseAll(arguments.words()), name -> printMatches(name, arguments, session));
   }
 
@@ -54,7 +54,7 @@ public final class CatCommand implements Command {
     if (selected.selection().single() && !options.filtered()) {
       ObjectRef ref = name.ref(Optional.empty());
       write(
-          GetCommand.find(files, selected, () -> files.open(ref, ByteRange.whole())),
+          GetCommand.lookUpOrExplain(files, selected, () -> files.open(ref, ByteRange.whole())),
           name,
           session);
       return;

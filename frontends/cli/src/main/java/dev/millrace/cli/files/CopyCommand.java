@@ -68,7 +68,7 @@ public final class CopyCommand implements Command {
       return;
     }
     if (move) {
-      WholeMove.refuseOptions(arguments);
+      WholeMove.rejectOptionsThatNeedWhole(arguments);
     }
     ObjectName first = sources.getFirst();
     Files files = session.files();
@@ -87,7 +87,8 @@ public final class CopyCommand implements Command {
     // source.
     var _ = files.list(new ListRequest(target.bucket(), "", "", false, Optional.empty(), 1));
     try (ReferenceCopier copier = new ReferenceCopier(session, move)) {
-      session.each(sources, source -> copier.copyAll(source, options, target, sources.size() > 1));
+      session.forEachItem(
+          sources, source -> copier.copyAll(source, options, target, sources.size() > 1));
       copier.summarise();
     }
   }
@@ -133,13 +134,13 @@ public final class CopyCommand implements Command {
     ObjectInfo created;
     if (move) {
       // Pin the current version, so that the move never removes a newer one.
-      ObjectRef seen = GetCommand.find(files, selected, () -> files.stat(ref)).ref();
+      ObjectRef seen = GetCommand.lookUpOrExplain(files, selected, () -> files.stat(ref)).ref();
       var affected = new AffectedLinksAndAnalyses(session, source, false);
       created = ReferenceCopier.move(files, seen, destination.ref(Optional.empty()));
       affected.movedTo(selected.selection(), target);
     } else {
       created =
-          GetCommand.find(
+          GetCommand.lookUpOrExplain(
               files, selected, () -> files.copy(ref, destination.bucket(), destination.key()));
     }
     session.warnIfUnderReplicated(created);

@@ -65,7 +65,7 @@ public final class DiskUseCommand implements Command {
             : ObjectName.parseAll(arguments.words());
     SelectionOptions options = new SelectionOptions(Reach.TREE, SelectionOptions.filter(arguments));
     try (Sums sums = new Sums(session, all || arguments.flag("-s"), arguments.flag("-b"))) {
-      session.each(
+      session.forEachItem(
           names,
           name ->
               sums.add(
@@ -78,7 +78,7 @@ public final class DiskUseCommand implements Command {
       }
     }
     if (!session.json()) {
-      remarkOnUploads(session, names);
+      mentionUnfinishedUploads(session, names);
       PolicyArguments.erasureCodedBuckets(session).stream()
           .filter(bucket -> names.stream().anyMatch(name -> name.bucket().equals(bucket.name())))
           .forEach(bucket ->
@@ -89,7 +89,7 @@ public final class DiskUseCommand implements Command {
   }
 
   /// Mentions unfinished uploads, which appear in no listing but count towards quotas.
-  private static void remarkOnUploads(Session session, List<ObjectName> names) {
+  private static void mentionUnfinishedUploads(Session session, List<ObjectName> names) {
     List<BucketUsage> usages;
     try {
       usages = session.call(QuotaOperations.LIST_USAGE).buckets();
@@ -159,7 +159,7 @@ public final class DiskUseCommand implements Command {
     /// Prints the totals for one argument.
     ///
     /// @param whole whether all current files of a bucket are selected
-    void add(Files files, ObjectName name, SelectedObjects selected, boolean whole) {
+    void add(Files files, ObjectName name, SelectedObjects selected, boolean wholeBucket) {
       KeySelection selection = selected.selection();
       Iterator<Listed> listing = selected.list(files);
       if (!listing.hasNext() && !name.path().isEmpty()) {
@@ -183,7 +183,10 @@ public final class DiskUseCommand implements Command {
           open.forEach(folder -> count(folder, listed));
         }
         count(root, listed);
-        if (whole && totalOnly && root.count == MAX_LISTED_FILES && useCatalogTotal(name, root)) {
+        if (wholeBucket
+            && totalOnly
+            && root.count == MAX_LISTED_FILES
+            && useCatalogTotal(name, root)) {
           break;
         }
       }

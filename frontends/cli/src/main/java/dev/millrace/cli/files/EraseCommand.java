@@ -84,7 +84,7 @@ public final class EraseCommand implements Command {
                   Optional.of(erasure.storedUntilMillis()),
                   Optional.empty()));
     }
-    if (!dryRun && hasRemains(erasure, "locked")) {
+    if (!dryRun && hasLeftoverOfKind(erasure, "locked")) {
       session.report(
           ErrorCode.OBJECT_LOCKED,
           target
@@ -158,7 +158,7 @@ public final class EraseCommand implements Command {
     section(
         session,
         erasure.dryRun() ? "would remain:" : "remains:",
-        erasure.remains().stream().map(remain -> line(remain, zone)));
+        erasure.remains().stream().map(leftover -> line(leftover, zone)));
     String versions =
         Printable.count(
             erasure.items().stream().filter(item -> item.kind().equals("version")).count(),
@@ -170,14 +170,14 @@ public final class EraseCommand implements Command {
                 : erasure.complete()
                     ? "erased " + erasure.target() + " from the store: " + versions
                     : "destroyed " + versions + "; the files that are kept can still be read"));
-    if (!erasure.dryRun() && hasRemains(erasure, "backup")) {
+    if (!erasure.dryRun() && hasLeftoverOfKind(erasure, "backup")) {
       session.line(
           "it can still be restored from the backups: run 'millrace backup run' with each disk, and check 'millrace backup status'");
     }
   }
 
-  private static boolean hasRemains(Erasure erasure, String kind) {
-    return erasure.remains().stream().anyMatch(remain -> remain.kind().equals(kind));
+  private static boolean hasLeftoverOfKind(Erasure erasure, String kind) {
+    return erasure.remains().stream().anyMatch(leftover -> leftover.kind().equals(kind));
   }
 
   private static Stream<String> keptItems(Erasure erasure, Group group) {
@@ -190,9 +190,9 @@ public final class EraseCommand implements Command {
         + item.reason();
   }
 
-  private static String line(Remain remain, ZoneId zone) {
-    return remain.untilMillis().map(end -> "until " + Printable.time(end, zone) + ": ").orElse("")
-        + remain.what();
+  private static String line(Remain leftover, ZoneId zone) {
+    return leftover.untilMillis().map(end -> "until " + Printable.time(end, zone) + ": ").orElse("")
+        + leftover.what();
   }
 
   private static void section(Session session, String heading, Stream<String> lines) {

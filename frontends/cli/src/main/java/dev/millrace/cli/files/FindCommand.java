@@ -59,7 +59,7 @@ public final class FindCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
     String words = String.join(" ", arguments.words());
-    Syntax.requireText("word", words);
+    Syntax.requireValidUtf8("word", words);
     var find =
         new Find(
             Optional.of(words),

@@ -102,8 +102,8 @@ final class FolderCheck {
     if (name.isEmpty()
         || stored.sizeBytes() == 0
         || pair.path().endsWith("-shm")
-        || !KeyFolder.isPath(name.get())
-        || LocalNames.forbidden(root, name.get()).isPresent()) {
+        || !KeyFolder.isValidRelativePath(name.get())
+        || LocalNames.forbiddenReason(root, name.get()).isPresent()) {
       return;
     }
     Path database = PathNames.parse(root, name.get());
@@ -146,7 +146,7 @@ final class FolderCheck {
   /// The MD5 of a stored file's content. The ETag of a job output or multipart upload isn't its
   /// MD5.
   private String downloadedMd5(Listed stored) {
-    MessageDigest digest = Digests.named("MD5");
+    MessageDigest digest = Digests.forAlgorithm("MD5");
     var sink = new DigestOutputStream(OutputStream.nullOutputStream(), digest);
     var _ = session.files().get(stored.in(target.bucket()), ByteRange.whole(), sink);
     return Text.hex(digest.digest());

@@ -77,7 +77,7 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
       if (stored == null && listing.hasNext()) {
         stored = listing.next().listed().orElseThrow();
         if (marksFolder(stored) || isReserved(stored)) {
-          noteFolder(stored);
+          reportFolder(stored);
           stored = null;
           continue;
         }
@@ -96,12 +96,12 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
     return path(listed).isEmpty() || listed.folderMarker();
   }
 
-  private void noteFolder(Listed marker) {
+  private void reportFolder(Listed marker) {
     String path = path(marker);
     if (!path.isEmpty()
         && !isReserved(marker)
         && filter.accepts(path)
-        && KeyFolder.isPath(path.substring(0, path.length() - 1))) {
+        && KeyFolder.isValidRelativePath(path.substring(0, path.length() - 1))) {
       folderCallback.accept(path, marker);
     }
   }

@@ -117,7 +117,7 @@ public final class FolderDownload {
       object.writeTo(bytes);
       linkTarget = bytes.toByteArray();
     }
-    SymbolicLink.make(target, linkTarget, object.info().file());
+    SymbolicLink.create(target, linkTarget, object.info().file());
   }
 
   private void transfer(

@@ -1,6 +1,6 @@
 package dev.millrace.cli.files;
 
-import static dev.millrace.cli.files.RestorePlanner.FROM_BACKUP;
+import static dev.millrace.cli.files.RestorePlanner.BACKUP_ADVICE;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -96,7 +96,7 @@ final class FolderRestore {
     if (versioning == Versioning.OFF) {
       throw new MillraceException(
           ErrorCode.UNSUPPORTED,
-          "bucket '" + selected.bucket() + "': it keeps no earlier versions: " + FROM_BACKUP);
+          "bucket '" + selected.bucket() + "': it keeps no earlier versions: " + BACKUP_ADVICE);
     }
     this.planner =
         new RestorePlanner(
@@ -117,14 +117,16 @@ final class FolderRestore {
       MillraceException missing = selected.emptySelectionError(files);
       throw new MillraceException(
           missing.code(),
-          missing.getMessage() + "; if its versions were destroyed, " + FROM_BACKUP,
+          missing.getMessage() + "; if its versions were destroyed, " + BACKUP_ADVICE,
           missing);
     }
     restoreAll(
         millis,
         moved,
         (key, history, past) ->
-            at.isPresent() ? planner.at(key, history, past, millis) : planner.undelete(history));
+            at.isPresent()
+                ? planner.planRestoreAt(key, history, past, millis)
+                : planner.undelete(history));
     summarise();
   }
 
@@ -192,7 +194,7 @@ final class FolderRestore {
           moved.stream(),
           keys -> {
             List<RestoreStep> steps = new ArrayList<>();
-            pasts(keys, millis)
+            fetchPasts(keys, millis)
                 .forEach((key, past) ->
                     past.departure()
                         .ifPresent(departure -> {
@@ -211,7 +213,7 @@ final class FolderRestore {
           KeyHistory.of(selected.list(files).stream()).filter(it -> !done.contains(it.key())),
           histories -> {
             Map<ObjectKey, Past> pasts =
-                pasts(
+                fetchPasts(
                     histories.stream()
                         .filter(
                             it -> moved.contains(it.key()) || it.newest().storedMillis() > millis)
@@ -234,7 +236,7 @@ final class FolderRestore {
     return versions.list(files).stream().takeWhile(it -> it.key().equals(key)).toList();
   }
 
-  private Map<ObjectKey, Past> pasts(List<ObjectKey> keys, long millis) {
+  private Map<ObjectKey, Past> fetchPasts(List<ObjectKey> keys, long millis) {
     Map<ObjectKey, Past> pasts = new LinkedHashMap<>();
     if (!keys.isEmpty()) {
       callIfSupported(
@@ -309,7 +311,7 @@ final class FolderRestore {
 
   private void attempt(ObjectKey key, Runnable change) {
     try {
-      session.each(List.of(change), Runnable::run);
+      session.forEachItem(List.of(change), Runnable::run);
     } catch (MillraceException e) {
       if (!PER_KEY_ERRORS.contains(e.code())) {
         throw e;
@@ -396,7 +398,7 @@ final class FolderRestore {
     if (keptNewerCount > 0) {
       session.printNotice(
           "kept %s with no version from that time: if any of them did exist then, %s; add --delete to remove them while keeping their version history"
-              .formatted(Printable.count(keptNewerCount, "object"), FROM_BACKUP));
+              .formatted(Printable.count(keptNewerCount, "object"), BACKUP_ADVICE));
     }
   }
 }

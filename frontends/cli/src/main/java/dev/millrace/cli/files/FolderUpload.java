@@ -126,7 +126,7 @@ final class FolderUpload {
   }
 
   private static FileAttributes attributes(LocalFile file, Listed stored) {
-    return file.attributesLike(stored.file()).withSparse(stored.file().sparse());
+    return file.attributesComparableTo(stored.file()).withSparse(stored.file().sparse());
   }
 
   /// Creates a new version and reports it. If the upload is refused, the caller must report that.
@@ -151,7 +151,7 @@ final class FolderUpload {
       report.updated(file, version);
       return new Uploads.Sent.Stored(version);
     }
-    Uploads.Sent result = uploads.file(file, bucket, key, progress);
+    Uploads.Sent result = uploads.uploadFile(file, bucket, key, progress);
     if (result instanceof Uploads.Sent.Stored sent) {
       report.stored(PathNames.shown(file.path()), sent.version());
     }

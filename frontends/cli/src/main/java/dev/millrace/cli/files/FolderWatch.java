@@ -115,7 +115,7 @@ final class FolderWatch {
   private OptionalLong firstScanNanos = OptionalLong.empty();
 
   /// Whether the settle time (how long a file must stay unchanged) has passed since the first scan.
-  private boolean warmedUp;
+  private boolean settleTimeElapsed;
 
   private final Instant started;
   private volatile Optional<Instant> lastScan = Optional.empty();
@@ -206,7 +206,7 @@ final class FolderWatch {
       missingFiles.update(scan.gone);
       scan.toVerify.forEach(this::verify);
       transfer(scan);
-      if (options.delete() && warmedUp && missingFiles.isDeletionPending()) {
+      if (options.delete() && settleTimeElapsed && missingFiles.isDeletionPending()) {
         delete(scan);
       }
       outagePause = Duration.ZERO;
@@ -276,7 +276,7 @@ final class FolderWatch {
     if (options.delete()
         && (scan.empty
             || (firstScanNanos.isEmpty()
-                && missingFiles.expected().stream().noneMatch(files::isPresent)))) {
+                && missingFiles.expectedFiles().stream().noneMatch(files::isPresent)))) {
       missingFiles.holdAll();
     }
     if (scan.empty) {
@@ -284,9 +284,10 @@ final class FolderWatch {
     }
     if (firstScanNanos.isEmpty()) {
       firstScanNanos = OptionalLong.of(end);
-    } else if (!warmedUp && start - firstScanNanos.getAsLong() >= options.settle().toNanos()) {
-      warmedUp = true;
-      missingFiles.expected().stream()
+    } else if (!settleTimeElapsed
+        && start - firstScanNanos.getAsLong() >= options.settle().toNanos()) {
+      settleTimeElapsed = true;
+      missingFiles.expectedFiles().stream()
           .filter(path -> !files.contains(path))
           .forEach(scan.gone::add);
     }
@@ -315,7 +316,7 @@ final class FolderWatch {
   private void checkDrive() {
     history
         .property("drive")
-        .filter(drive -> !drive.equals(new Drives().of(options.source())))
+        .filter(drive -> !drive.equals(new Drives().driveOf(options.source())))
         .ifPresent(drive ->
             warn(
                 "%s is empty and no longer on its drive (%s): reconnect the drive"
@@ -326,13 +327,13 @@ final class FolderWatch {
   /// change a file without changing any of its times. A file that can't be read is left to the
   /// upload, which reports the problem.
   private void verify(LocalTree.Found.File found) {
-    Optional<UploadHistory.Entry> known = history.get(found.key());
+    Optional<UploadHistory.Entry> historyEntry = history.get(found.key());
     try {
       String md5 = FileDigest.md5(found.file(), session.stop(), activity::progressed);
-      if (known.isPresent() && known.get().etag().equals(md5)) {
-        int checks = Math.max(0, known.get().checks() - 1);
-        history.put(found.key(), known.get().with(UploadHistory.Stage.STORED, checks));
-        files.stored(found.key(), checks, clock.nanoTime());
+      if (historyEntry.isPresent() && historyEntry.get().etag().equals(md5)) {
+        int checks = Math.max(0, historyEntry.get().remainingChecks() - 1);
+        history.put(found.key(), historyEntry.get().with(UploadHistory.Stage.STORED, checks));
+        files.recordStored(found.key(), checks, clock.nanoTime());
         return;
       }
     } catch (MillraceException _) {
@@ -351,15 +352,15 @@ final class FolderWatch {
       (due.outages() > 0 || files.isWaitingMarker(due.path()) ? uploadedLast : ordinary).add(due);
     }
     if (!ordinary.isEmpty()) {
-      upload(uploads -> uploads.inParallel(ordinary));
+      upload(uploads -> uploads.uploadInParallel(ordinary));
     }
-    List<String> obsolete = missingFiles.obsolete(scan.empty, clock.nanoTime());
+    List<String> obsolete = missingFiles.obsoleteLeftovers(scan.empty, clock.nanoTime());
     if (!obsolete.isEmpty()) {
       withStore(
           (attempt, report) -> missingFiles.cleanUp(obsolete, attempt, report, clock.nanoTime()));
     }
     if (uploadedLast.stream().anyMatch(due -> isReady(due, scan))) {
-      upload(uploads -> uploads.inSequence(uploadedLast, due -> isReady(due, scan)));
+      upload(uploads -> uploads.uploadInSequence(uploadedLast, due -> isReady(due, scan)));
     }
   }
 
@@ -371,7 +372,7 @@ final class FolderWatch {
     String folder = SpecialFileNames.folder(path);
     Optional<String> blocker =
         files
-            .blocker(path)
+            .fileBlockingMarker(path)
             .or(() -> missingFiles.databaseWithLeftover(folder))
             .or(() ->
                 scan.foldersWithErrors.stream()
@@ -385,7 +386,7 @@ final class FolderWatch {
     }
     // Hold markers back after a restart, because journals that disappeared in the meantime are only
     // noticed after the settle time.
-    return warmedUp && blocker.isEmpty();
+    return settleTimeElapsed && blocker.isEmpty();
   }
 
   private void upload(Consumer<WatchUploads> work) {

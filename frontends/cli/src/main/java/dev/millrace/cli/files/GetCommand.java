@@ -95,7 +95,7 @@ public final class GetCommand implements Command {
       ObjectRef ref = name.ref(version);
       boolean stats = arguments.flag("--stats");
       try (OpenObject object =
-          find(
+          lookUpOrExplain(
               files,
               selected,
               () -> stats ? files.openWithStats(ref, range) : files.open(ref, range))) {
@@ -135,12 +135,12 @@ public final class GetCommand implements Command {
 
   /// Returns the result of `lookup`. If the key is missing but a folder has that name, the error
   /// says so.
-  static <T> T find(Files files, SelectedObjects selected, Supplier<T> lookup) {
+  static <T> T lookUpOrExplain(Files files, SelectedObjects selected, Supplier<T> lookup) {
     try {
       return lookup.get();
     } catch (MillraceException e) {
       // For a deleted object, the message says that it was deleted.
-      throw e.code() == ErrorCode.NO_SUCH_KEY && selected.folder().list(files).hasNext()
+      throw e.code() == ErrorCode.NO_SUCH_KEY && selected.asFolder().list(files).hasNext()
           ? selected.emptySelectionError(files)
           : e;
     }
@@ -180,25 +180,26 @@ public final class GetCommand implements Command {
       read(
           object,
           new WatchedOutput(
-              "standard output", out, session.stop(), bytes -> progress.at(bytes, total, "")));
+              "standard output", out, session.stop(), bytes -> progress.update(bytes, total, "")));
     }
   }
 
-  private static void toFile(OpenObject object, boolean whole, Path target, Session session) {
+  private static void toFile(OpenObject object, boolean isWholeFile, Path target, Session session) {
     long total = object.part().length();
-    if (whole && object.info().file().link() && replaceable(target)) {
-      DataFolderGuard.requireName(target);
+    if (isWholeFile && object.info().file().link() && replaceable(target)) {
+      DataFolderGuard.requireParentOutside(target);
       FolderDownload.link(object, target);
       reportJson(object.info(), total, target, session);
       return;
     }
     // A partial download doesn't get the file's attributes.
-    FileAttributes attributes = whole ? object.info().file() : FileAttributes.NONE;
+    FileAttributes attributes = isWholeFile ? object.info().file() : FileAttributes.NONE;
     try (AtomicFile file = AtomicFile.create(target, attributes);
         Progress progress = session.progress("get", false)) {
       read(
           object,
-          new WatchedOutput(target, file, session.stop(), bytes -> progress.at(bytes, total, "")));
+          new WatchedOutput(
+              target, file, session.stop(), bytes -> progress.update(bytes, total, "")));
       session.stop().check();
       file.commit(true);
     }
@@ -247,7 +248,7 @@ public final class GetCommand implements Command {
     FolderDownload download = new FolderDownload(session, new KeyFolder(target));
     try (TransferReport report = TransferReport.ofGet(session);
         Parallel parallel = new Parallel(session.stop())) {
-      session.each(
+      session.forEachItem(
           names,
           name -> {
             SelectedObjects selected = SelectedObjects.of(files, name, options, false);
@@ -259,15 +260,16 @@ public final class GetCommand implements Command {
             Iterator<Listed> listing = selected.listOrFail(files);
             while (listing.hasNext()) {
               Listed listed = listing.next();
-              String below = selected.selection().path(listed.key().value());
+              String relativePath = selected.selection().path(listed.key().value());
               String source = new ObjectName(selected.bucket(), listed.key().value()).toString();
-              String other = sourceByLocalPath.putIfAbsent(below, source);
+              String other = sourceByLocalPath.putIfAbsent(relativePath, source);
               if (other == null || listed.folderMarker()) {
-                download.start(selected.bucket(), listed, below, parallel, report);
+                download.start(selected.bucket(), listed, relativePath, parallel, report);
               } else {
                 report.failed(
                     MillraceException.invalid(
-                        Text.printable(source + ": " + other + " is written to " + below + " too")
+                        Text.printable(
+                                source + ": " + other + " is written to " + relativePath + " too")
                             + ": download it separately to another location"));
               }
             }
@@ -281,7 +283,8 @@ public final class GetCommand implements Command {
 
   // Whether a target is a folder into which objects go.
   private static boolean isFolderTarget(String typed, Path target) {
-    return new PathArguments(target).namesFolder(typed) || java.nio.file.Files.isDirectory(target);
+    return new PathArguments(target).endsWithSeparator(typed)
+        || java.nio.file.Files.isDirectory(target);
   }
 
   private static void downloadSelection(
@@ -301,9 +304,10 @@ public final class GetCommand implements Command {
           .run(selected.bucket(), listing, selection::path);
       return;
     }
-    if (!selected.folder().list(files).hasNext()) {
+    if (!selected.asFolder().list(files).hasNext()) {
       ObjectRef ref = ObjectRef.current(selected.bucket(), new ObjectKey(selection.name()));
-      try (OpenObject object = find(files, selected, () -> files.open(ref, ByteRange.whole()))) {
+      try (OpenObject object =
+          lookUpOrExplain(files, selected, () -> files.open(ref, ByteRange.whole()))) {
         downloadSingleObject(selected, object, ByteRange.whole(), output, session);
       }
       return;

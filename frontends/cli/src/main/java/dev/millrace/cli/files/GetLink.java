@@ -75,9 +75,11 @@ final class GetLink {
         arguments.words().stream()
             .anyMatch(word -> word.startsWith("http://") || word.startsWith("https://"));
     if (link) {
-      arguments.refuse(NON_URL_OPTIONS, "option '%s' does not work with a URL: remove the option");
+      arguments.rejectIfPresent(
+          NON_URL_OPTIONS, "option '%s' does not work with a URL: remove the option");
     } else {
-      arguments.refuse(URL_ONLY_OPTIONS, "option '%s' works only with a URL: remove the option");
+      arguments.rejectIfPresent(
+          URL_ONLY_OPTIONS, "option '%s' works only with a URL: remove the option");
     }
     return link;
   }
@@ -164,13 +166,16 @@ final class GetLink {
   }
 
   private RemoteLink.Sources toFile(RemoteLink link, LinkPlan plan, String typed) {
-    Path named = session.outputPath(typed);
-    if (SpecialFiles.isStandardOutput(named)) {
+    Path outputPath = session.outputPath(typed);
+    if (SpecialFiles.isStandardOutput(outputPath)) {
       return copy(link, plan, 0, "standard output", session.out());
     }
-    boolean folder = session.terminal().paths().namesFolder(typed) || Files.isDirectory(named);
+    boolean folder =
+        session.terminal().paths().endsWithSeparator(typed) || Files.isDirectory(outputPath);
     Path target =
-        folder ? new KeyFolder(named).prepareFilePath(plan.name().replace('/', '_')) : named;
+        folder
+            ? new KeyFolder(outputPath).prepareFilePath(plan.name().replace('/', '_'))
+            : outputPath;
     RemoteLink.Sources sources;
     if (plan.folder()
         || SpecialFiles.isDescriptor(target)
@@ -215,7 +220,7 @@ final class GetLink {
     try (Progress progress = session.progress("get", false)) {
       WatchedOutput sink =
           new WatchedOutput(
-              name, out, session.stop(), bytes -> progress.at(from + bytes, total, ""));
+              name, out, session.stop(), bytes -> progress.update(from + bytes, total, ""));
       try {
         return link.download(plan, from, session.access().linkReader(), sink);
       } catch (MillraceException e) {

@@ -30,7 +30,7 @@ final class KnownDrives {
 
   /// Remembers the drive of a folder in which a file was found.
   void recordDrive(Path folder) {
-    String drive = drives.of(folder);
+    String drive = drives.driveOf(folder);
     if (drive.startsWith("/") && !drive.equals("/")) {
       seen.add(drive);
     }
@@ -41,7 +41,7 @@ final class KnownDrives {
     if (recorded == null) {
       recorded = read();
     }
-    String current = recorded.isEmpty() ? "" : drives.of(folder);
+    String current = recorded.isEmpty() ? "" : drives.driveOf(folder);
     if (current.isEmpty()) {
       return Optional.empty();
     }

@@ -28,14 +28,14 @@ final class LinkOptions {
 
   /// Whether a path on the command line is to be treated as a folder, rather than as a symbolic
   /// link to keep or skip.
-  static boolean folder(Path path, SymlinkMode links) {
+  static boolean isFolder(Path path, SymlinkMode links) {
     return links == SymlinkMode.FOLLOW
         ? Files.isDirectory(path)
         : Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
   }
 
   /// Resolves a file on the command line. Returns empty for a symbolic link that is to be skipped.
-  static Optional<LocalFile> file(Path path, SymlinkMode links) {
+  static Optional<LocalFile> resolveFile(Path path, SymlinkMode links) {
     if (links == SymlinkMode.FOLLOW || !Files.isSymbolicLink(path)) {
       return Optional.of(LocalFile.at(path));
     }

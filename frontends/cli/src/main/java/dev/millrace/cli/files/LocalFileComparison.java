@@ -27,7 +27,7 @@ public final class LocalFileComparison {
 
   /// Whether the file has the stored time and mode, if they are stored.
   static boolean sameAttributes(LocalFile file, Listed stored) {
-    FileAttributes localAttributes = file.attributesLike(stored.file());
+    FileAttributes localAttributes = file.attributesComparableTo(stored.file());
     FileAttributes storedAttributes = stored.file();
     return (storedAttributes.modified().isEmpty()
             || storedAttributes.modified().equals(localAttributes.modified()))
@@ -37,7 +37,7 @@ public final class LocalFileComparison {
 
   static boolean sameTime(LocalFile file, Listed stored) {
     return stored.file().modified().isPresent()
-        && stored.file().modified().equals(file.attributesLike(stored.file()).modified());
+        && stored.file().modified().equals(file.attributesComparableTo(stored.file()).modified());
   }
 
   // If the file can't be hashed, it counts as different. It is then transferred again, and the

@@ -116,7 +116,7 @@ final class MissingFiles {
   }
 
   /// The files in the history that should still exist, and that the filter selects.
-  List<String> expected() {
+  List<String> expectedFiles() {
     return history.entries().entrySet().stream()
         .filter(entry -> entry.getValue().stage() != Stage.GONE)
         .map(Map.Entry::getKey)
@@ -128,7 +128,7 @@ final class MissingFiles {
   /// file that an instrument writes to a disconnected drive's mount point would cause all the
   /// others to be deleted.
   void holdAll() {
-    heldChanged |= held.addAll(expected());
+    heldChanged |= held.addAll(expectedFiles());
   }
 
   /// Processes the result of a scan, and any confirmation from the user.
@@ -179,7 +179,7 @@ final class MissingFiles {
         markGone(path);
       }
     }
-    history.setProperty("drive", drives.of(options.source()));
+    history.setProperty("drive", drives.driveOf(options.source()));
     heldChanged = true;
     deletionPending = true;
     try {
@@ -197,7 +197,7 @@ final class MissingFiles {
             history.remove(
                 path); // It may never have been stored, so it must be uploaded if it returns.
           } else {
-            history.put(path, entry.with(Stage.GONE, entry.checks()));
+            history.put(path, entry.with(Stage.GONE, entry.remainingChecks()));
           }
         });
   }
@@ -205,7 +205,8 @@ final class MissingFiles {
   private boolean isOnMissingDrive(String path, Drives drives) {
     return history
         .get(path)
-        .filter(entry -> !entry.drive().equals(drives.of(local(SpecialFileNames.folder(path)))))
+        .filter(
+            entry -> !entry.drive().equals(drives.driveOf(local(SpecialFileNames.folder(path)))))
         .isPresent();
   }
 
@@ -214,7 +215,7 @@ final class MissingFiles {
   }
 
   /// The journals and temporary files whose stored copies should be deleted now.
-  List<String> obsolete(boolean folderEmpty, long nowNanos) {
+  List<String> obsoleteLeftovers(boolean folderEmpty, long nowNanos) {
     List<String> obsolete = new ArrayList<>();
     for (String path : List.copyOf(leftovers)) {
       if (SpecialFileNames.databaseOf(path).filter(files::isWaiting).isPresent()
@@ -250,7 +251,8 @@ final class MissingFiles {
         && !isOnMissingDrive(path, new Drives());
   }
 
-  /// Deletes the stored copies of [#obsolete] files, unless someone else has replaced them.
+  /// Deletes the stored copies of [#obsoleteLeftovers] files, unless someone else has replaced
+  /// them.
   void cleanUp(List<String> obsolete, Session session, TransferReport report, long nowNanos) {
     ObjectName target = options.target();
     for (String path : obsolete) {
@@ -258,7 +260,8 @@ final class MissingFiles {
       try {
         session.files().list(ListRequest.all(target.bucket(), key).limitedTo(1)).entries().stream()
             .filter(listed -> listed.key().value().equals(key))
-            .filter(listed -> history.get(path).filter(entry -> entry.owns(listed)).isPresent())
+            .filter(listed ->
+                history.get(path).filter(entry -> entry.matchesUpload(listed)).isPresent())
             .forEach(
                 listed -> new Sync(session, options.upload(), true).remove(target, listed, report));
         history.remove(path);
@@ -338,7 +341,7 @@ final class MissingFiles {
   /// exists under another name, because it was only renamed.
   private void holdSuspicious(Map<String, Listed> storedOnly, List<Content> present) {
     Drives drives = new Drives();
-    Set<Content> kept = new HashSet<>(present);
+    Set<Content> stillPresentContents = new HashSet<>(present);
     List<String> losses = new ArrayList<>();
     storedOnly.forEach((path, listed) -> {
       if (confirmed.contains(path)) {
@@ -346,7 +349,7 @@ final class MissingFiles {
       }
       if (isOnMissingDrive(path, drives)) {
         heldChanged |= held.add(path);
-      } else if (!kept.contains(new Content(listed))) {
+      } else if (!stillPresentContents.contains(new Content(listed))) {
         losses.add(path);
       }
     });

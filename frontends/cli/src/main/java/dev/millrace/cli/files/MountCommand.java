@@ -53,10 +53,10 @@ public final class MountCommand implements Command {
     boolean writable = arguments.flag(WRITE);
     Duration timeout = timeout(arguments);
     MountPoint point = new MountPoint(session.path(arguments.word(1)));
-    if (!PathNames.isText(point.path())) {
+    if (!PathNames.isValidUtf8(point.path())) {
       throw new UsageException("the name of the folder is not valid UTF-8: choose another");
     }
-    Path scratch = scratch(session, point, writable);
+    Path scratch = scratchFolder(session, point, writable);
     BucketTree tree =
         new BucketTree(
             session.files(),
@@ -79,7 +79,7 @@ public final class MountCommand implements Command {
       point.widenReadAhead();
       announce(new ObjectName(name.bucket(), prefix), point, writable, session);
       awaitEnd(mount, session);
-      for (String lost : tree.unsaved()) {
+      for (String lost : tree.unsavedFileNames()) {
         session.report(
             ErrorCode.CANCELLED,
             lost + ": it was still open, so its changes were not saved: write it again");
@@ -97,7 +97,7 @@ public final class MountCommand implements Command {
   }
 
   /// The folder for the files that are being written through a mount.
-  public static Path scratch(Session session, MountPoint point, boolean writable) {
+  public static Path scratchFolder(Session session, MountPoint point, boolean writable) {
     Path scratch = session.path(session.variable("TMPDIR").orElse("/tmp"));
     if (new MountPoint(scratch).path().startsWith(point.path())
         || (writable && !(Files.isDirectory(scratch) && Files.isWritable(scratch)))) {

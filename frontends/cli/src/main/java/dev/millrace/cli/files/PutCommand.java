@@ -85,7 +85,7 @@ public final class PutCommand implements Command {
         throw new UsageException(
             "--include and --exclude only apply to multiple files: specify a folder or several files");
       }
-      List<PutSource> sources = found.stream().filter(this::accepted).toList();
+      List<PutSource> sources = found.stream().filter(this::passesFilter).toList();
       if (sources.isEmpty() && !found.isEmpty()) {
         report.failed(nothingMatchesError("the specified files"));
       }
@@ -96,9 +96,9 @@ public final class PutCommand implements Command {
       }
     }
 
-    private boolean accepted(PutSource source) {
+    private boolean passesFilter(PutSource source) {
       try {
-        return !filtered() || source.accepted(filter);
+        return !filtered() || source.passesFilter(filter);
       } catch (MillraceException e) {
         report.failed(e);
         return false;
@@ -146,11 +146,12 @@ public final class PutCommand implements Command {
       if (source.typed().equals(STANDARD_INPUT)) {
         report.stored(
             "-",
-            uploads().stream(
-                session.terminal().in(),
-                target.bucket(),
-                new ObjectKey(source.key()),
-                bytes -> report.showProgress(bytes, -1)));
+            uploads()
+                .uploadStream(
+                    session.terminal().in(),
+                    target.bucket(),
+                    new ObjectKey(source.key()),
+                    bytes -> report.showProgress(bytes, -1)));
         return;
       }
       Runnable transfer;
@@ -176,7 +177,7 @@ public final class PutCommand implements Command {
           }
         };
       }
-      Optional<LocalFile> file = LinkOptions.file(source.path(), links);
+      Optional<LocalFile> file = LinkOptions.resolveFile(source.path(), links);
       if (file.isEmpty()) {
         return () ->
             session.printNotice(PathNames.shown(source.path()) + ": a symbolic link: skipped");
@@ -188,7 +189,7 @@ public final class PutCommand implements Command {
     private void send(LocalFile file, ObjectKey key) {
       long total = file.expectedBytes().orElse(-1L);
       switch (uploads()
-          .file(file, target.bucket(), key, bytes -> report.showProgress(bytes, total))) {
+          .uploadFile(file, target.bucket(), key, bytes -> report.showProgress(bytes, total))) {
         case Uploads.Sent.Stored stored ->
             report.stored(PathNames.shown(file.path()), stored.version());
         case Uploads.Sent.Refused refused -> report.failed(refused.why());

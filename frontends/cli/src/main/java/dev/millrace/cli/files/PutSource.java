@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param typed as written on the command line
 /// @param folder whether it is a folder
-/// @param contents whether only the contents of the folder are stored, without the name of the
+/// @param contentsOnly whether only the contents of the folder are stored, without the name of the
 ///   folder
 /// @param key the key of a file, or the common prefix of the keys of a folder's files
-record PutSource(String typed, Path path, boolean folder, boolean contents, String key) {
+record PutSource(String typed, Path path, boolean folder, boolean contentsOnly, String key) {
   /// Reads a source from the command line.
   ///
   /// @throws MillraceException INVALID_KEY when its name is needed and can't be a part of a key;
   ///   INVALID_ARGUMENT for a folder that belongs to a home or disk of Millrace
   static PutSource of(String typed, Path path, ObjectName target, SymlinkMode links) {
-    if (!LinkOptions.folder(path, links)) {
+    if (!LinkOptions.isFolder(path, links)) {
       if (target.folder() && SpecialFiles.isDescriptor(path)) {
         throw new UsageException(
             "'" + typed + "' has no name: specify a full key, such as " + target + "NAME");
@@ -40,8 +40,8 @@ record PutSource(String typed, Path path, boolean folder, boolean contents, Stri
       String key = target.folder() ? target.path() + PathNames.lastName(path) : target.path();
       return new PutSource(typed, path, false, false, key);
     }
-    DataFolderGuard.require(path);
-    boolean contents =
+    DataFolderGuard.requireOutside(path);
+    boolean contentsOnly =
         typed.endsWith("/")
             || typed.equals(".")
             || typed.endsWith("/.")
@@ -51,12 +51,12 @@ record PutSource(String typed, Path path, boolean folder, boolean contents, Stri
     String prefix;
     if (!target.folder()) {
       prefix = target.path() + "/";
-    } else if (contents) {
+    } else if (contentsOnly) {
       prefix = target.path();
     } else {
       prefix = target.path() + PathNames.lastName(path.toAbsolutePath().normalize()) + "/";
     }
-    return new PutSource(typed, path, true, contents, prefix);
+    return new PutSource(typed, path, true, contentsOnly, prefix);
   }
 
   /// Returns the prefix of the paths that filters are matched against. As in the store, paths start
@@ -64,13 +64,13 @@ record PutSource(String typed, Path path, boolean folder, boolean contents, Stri
   ///
   /// @throws MillraceException INVALID_KEY if the source's name can't be part of a key
   String filterPrefix() {
-    return contents ? "" : PathNames.lastName(path.toAbsolutePath().normalize()) + "/";
+    return contentsOnly ? "" : PathNames.lastName(path.toAbsolutePath().normalize()) + "/";
   }
 
   /// Whether a filter selects the file. For a folder this is true, and its files are checked later.
   ///
   /// @throws MillraceException INVALID_KEY when its name can't be a part of a key
-  boolean accepted(KeyFilter filter) {
+  boolean passesFilter(KeyFilter filter) {
     return folder || filter.accepts(PathNames.lastName(path.toAbsolutePath().normalize()));
   }
 
@@ -84,12 +84,12 @@ record PutSource(String typed, Path path, boolean folder, boolean contents, Stri
     Map<String, PutSource> names = new HashMap<>();
     boolean mayInterleave = false;
     for (PutSource source : sources) {
-      mayInterleave |= source.contents() && sources.size() > 1;
+      mayInterleave |= source.contentsOnly() && sources.size() > 1;
       String name =
-          source.folder() && !source.contents()
+          source.folder() && !source.contentsOnly()
               ? source.key().substring(0, source.key().length() - 1)
               : source.key();
-      PutSource other = source.contents() ? null : names.put(name, source);
+      PutSource other = source.contentsOnly() ? null : names.put(name, source);
       if (other != null) {
         throw duplicateKeyError(
             other.typed(), source.typed(), new ObjectName(target.bucket(), name));

@@ -109,14 +109,14 @@ final class ReferenceCopier implements AutoCloseable {
       return;
     }
     String inside = selection.under() ? source.path() : source.path() + "/";
-    boolean onto =
+    boolean ontoItself =
         !selection.under() && selection.at(target.path(), source.path()).equals(source.path());
-    boolean into =
+    boolean intoItself =
         !selection.single() && selection.at(target.path(), inside + "x").startsWith(inside);
-    if (onto || into) {
+    if (ontoItself || intoItself) {
       throw invalid(
           Text.printable(source + " to " + target)
-              + (onto
+              + (ontoItself
                   ? ": the source and target are the same"
                   : ": the target is inside the source"),
           "choose another target");
@@ -165,7 +165,7 @@ final class ReferenceCopier implements AutoCloseable {
     count++;
     bytes += version.sizeBytes();
     session.warnIfUnderReplicated(version);
-    progress.at(bytes, -1, Printable.count(count, "object"));
+    progress.update(bytes, -1, Printable.count(count, "object"));
     if (json != null) {
       json.element(JsonViews.version(version));
     }

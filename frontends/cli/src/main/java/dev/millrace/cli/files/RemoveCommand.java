@@ -75,7 +75,7 @@ public final class RemoveCommand implements Command {
             oldVersionsOnly || versions || version.isPresent(),
             arguments.flag("--dry-run"))) {
       Removals removals = new Removals(session, options, versions, report);
-      session.each(
+      session.forEachItem(
           ObjectName.parseAll(arguments.words()),
           name -> {
             var affected = new AffectedLinksAndAnalyses(session, name, options.recursive());
@@ -149,7 +149,7 @@ public final class RemoveCommand implements Command {
         parallel.finish();
       }
       if (options.recursive()) {
-        report.takePeriod().ifPresent(period -> recordFolderDeletion(name, period));
+        report.takeDeletionPeriod().ifPresent(period -> recordFolderDeletion(name, period));
       }
     }
 

@@ -42,7 +42,7 @@ final class RemoveReport implements AutoCloseable {
   }
 
   /// Returns the time span of the delete markers created since the last call, if there are any.
-  synchronized Optional<TrashOperations.Period> takePeriod() {
+  synchronized Optional<TrashOperations.Period> takeDeletionPeriod() {
     LongSummaryStatistics taken = markerTimes;
     markerTimes = new LongSummaryStatistics();
     return taken.getCount() == 0

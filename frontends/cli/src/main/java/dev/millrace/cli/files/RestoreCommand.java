@@ -46,7 +46,7 @@ public final class RestoreCommand implements Command {
     Optional<Instant> at = arguments.time("--at", session);
     Optional<VersionId> version = arguments.version();
     if (version.isPresent()) {
-      arguments.refuse(
+      arguments.rejectIfPresent(
           List.of("--recursive", "--at", "--by", "--delete", "--dry-run"),
           "--version selects a single version: omit %s");
       options.refuseFilter();
@@ -81,11 +81,12 @@ public final class RestoreCommand implements Command {
   }
 
   private static void restoreVersion(ObjectName name, VersionId version, Session session) {
-    ObjectInfo made =
+    ObjectInfo restored =
         session.files().copy(name.ref(Optional.of(version)), name.bucket(), name.key());
-    session.warnIfUnderReplicated(made);
+    session.warnIfUnderReplicated(restored);
     new AffectedLinksAndAnalyses(session, name, false).resumeLinks();
     session.printResult(
-        JsonViews.version(made), "restored " + name + " from " + version + " as " + made.id());
+        JsonViews.version(restored),
+        "restored " + name + " from " + version + " as " + restored.id());
   }
 }

@@ -39,7 +39,7 @@ record RestorePlanner(
     boolean suspended,
     boolean delete,
     Predicate<String> isBack) {
-  static final String FROM_BACKUP = "use a backup ('millrace backup ls' lists its snapshots)";
+  static final String BACKUP_ADVICE = "use a backup ('millrace backup ls' lists its snapshots)";
 
   /// Brings back the last version of a deleted file.
   List<RestoreStep> undelete(List<Listed> history) {
@@ -58,7 +58,7 @@ record RestorePlanner(
   ///    that state.
   ///
   /// 4. An older file has since been moved here (see `planForMovedInFile`).
-  List<RestoreStep> at(ObjectKey key, List<Listed> history, Past past, long millis) {
+  List<RestoreStep> planRestoreAt(ObjectKey key, List<Listed> history, Past past, long millis) {
     Optional<Departure> departure = past.departure().filter(Departure::existed);
     if (departure.isPresent()) {
       return copyBack(key, history, departure.get());
@@ -71,9 +71,10 @@ record RestorePlanner(
           key,
           "a version is dated in the future, so its real age is unknown: choose one with 'millrace versions'");
     }
-    List<Listed> old = history.stream().filter(it -> it.createdMillis() <= millis).toList();
+    List<Listed> olderThanRestoreTime =
+        history.stream().filter(it -> it.createdMillis() <= millis).toList();
     Optional<Listed> versionUnderThisName =
-        old.stream().filter(it -> formerName(past, it).isEmpty()).findFirst();
+        olderThanRestoreTime.stream().filter(it -> formerName(past, it).isEmpty()).findFirst();
     Optional<HistoryGap> gap =
         history.stream()
             .takeWhile(it -> !versionUnderThisName.equals(Optional.of(it)))
@@ -87,11 +88,11 @@ record RestorePlanner(
       return fail(key, gapMessage(gap.get()));
     }
     if (versionUnderThisName.filter(it -> !it.deleteMarker()).isPresent()
-        || old.isEmpty()
-        || old.getFirst().deleteMarker()) {
+        || olderThanRestoreTime.isEmpty()
+        || olderThanRestoreTime.getFirst().deleteMarker()) {
       return planSteps(history, versionUnderThisName, past);
     }
-    return planForMovedInFile(history, old.getFirst(), past);
+    return planForMovedInFile(history, olderThanRestoreTime.getFirst(), past);
   }
 
   /// Handles a key that had no file at the restore time, but to which an older file has since been
@@ -127,7 +128,7 @@ record RestorePlanner(
       return fail(
           key,
           "it has moved to %s, and its version of that time can't be read there: %s"
-              .formatted(departure.to(), FROM_BACKUP));
+              .formatted(departure.to(), BACKUP_ADVICE));
     }
     return unlessDestructive(
         key,
@@ -138,9 +139,9 @@ record RestorePlanner(
 
   /// Plans how to undo one account's changes to a key.
   List<RestoreStep> undo(ObjectKey key, List<Listed> history, Past past, AccountChanges changes) {
-    changes.visit(key);
-    if (changes.moved(key, past)) {
-      List<RestoreStep> steps = at(key, history, past, changes.sinceMillis());
+    changes.markVisited(key);
+    if (changes.wasMovedByUser(key, past)) {
+      List<RestoreStep> steps = planRestoreAt(key, history, past, changes.sinceMillis());
       boolean nothingToDo =
           steps.isEmpty() && past.departure().map(Departure::existed).orElse(true);
       return !nothingToDo && changes.othersChanged(history, past)
@@ -172,8 +173,8 @@ record RestorePlanner(
     if (history.isEmpty()) {
       return steps;
     }
-    AccountChanges.Undo undo = changes.undo(history, past);
-    undo.doubt().ifPresent(why -> steps.add(new Message(key, why, false)));
+    AccountChanges.Undo undo = changes.planUndo(history, past);
+    undo.warning().ifPresent(why -> steps.add(new Message(key, why, false)));
     undo.obstacle().ifPresent(why -> steps.addAll(fail(key, why)));
     if (undo.newest() > 0) {
       Optional<Listed> wanted = history.stream().skip(undo.newest()).findFirst();
@@ -184,7 +185,7 @@ record RestorePlanner(
       }
       steps.addAll(
           wanted.filter(it -> !it.deleteMarker() && files.isLost(selected.ref(it))).isPresent()
-              ? fail(key, "the data of its earlier version is lost: " + FROM_BACKUP)
+              ? fail(key, "the data of its earlier version is lost: " + BACKUP_ADVICE)
               : planSteps(history, wanted, past));
     }
     return steps;
@@ -199,7 +200,7 @@ record RestorePlanner(
     ObjectKey key = current.key();
     Optional<Listed> wanted = targetState.filter(version -> !version.deleteMarker());
     if (wanted
-        .map(it -> same(files, selected, current, it) && !repairs(current, it))
+        .map(it -> isSameFile(files, selected, current, it) && !repairs(current, it))
         .orElse(current.deleteMarker())) {
       return List.of();
     }
@@ -210,13 +211,13 @@ record RestorePlanner(
       return fail(
           key,
           "it was renamed from %s, whose version is gone, so it was left in place: copy it there, or %s"
-              .formatted(past.renamedFrom().get(), FROM_BACKUP));
+              .formatted(past.renamedFrom().get(), BACKUP_ADVICE));
     }
     if (delete && past.gaps().containsKey(HistoryGap.UNRECORDED)) {
       return fail(
           key,
           "it was kept because it may not be new (earlier releases didn't record destroyed versions): if it is new, remove it with 'millrace rm', otherwise "
-              + FROM_BACKUP);
+              + BACKUP_ADVICE);
     }
     return unlessDestructive(key, history, wanted, delete ? new Remove(current) : new Leave());
   }
@@ -239,7 +240,7 @@ record RestorePlanner(
     return "its earlier version %s, so nothing is changed: %s"
         .formatted(
             gap.fromMillis() == 0 ? "may have expired" : "has expired or was destroyed",
-            FROM_BACKUP);
+            BACKUP_ADVICE);
   }
 
   private static Optional<String> formerName(Past past, Listed entry) {
@@ -260,7 +261,7 @@ record RestorePlanner(
 
   /// Whether restoring a version would change nothing. Listings don't include metadata, so it is
   /// fetched when the two versions have the same bytes.
-  static boolean same(Files files, SelectedObjects selected, Listed current, Listed wanted) {
+  static boolean isSameFile(Files files, SelectedObjects selected, Listed current, Listed wanted) {
     Function<Listed, List<?>> description =
         version -> {
           ObjectInfo info = files.stat(selected.ref(version));

@@ -44,11 +44,11 @@ public final class StatCommand implements Command {
       fields.put(
           "provenance",
           explain(found, session, Integer.MAX_VALUE).map(ProvenanceViews::toJson).orElse(null));
-      popularity.ifPresent(known -> {
-        fields.put("requests", known.requests());
+      popularity.ifPresent(counts -> {
+        fields.put("requests", counts.requests());
         fields.put(
             "caches",
-            known.caches().stream()
+            counts.caches().stream()
                 .map(cache ->
                     new TreeMap<>(Map.of("machine", cache.machine(), "bytes", cache.bytes())))
                 .toList());
@@ -74,9 +74,9 @@ public final class StatCommand implements Command {
     found
         .shortfall()
         .ifPresent(shortfall -> session.field("stored", "with " + shortfall + " (at that time)"));
-    popularity.ifPresent(known -> {
-      session.field("requests", known.requests() + " by links, lately");
-      known
+    popularity.ifPresent(counts -> {
+      session.field("requests", counts.requests() + " by links, lately");
+      counts
           .caches()
           .forEach(cache ->
               session.field("parts", ByteUnits.format(cache.bytes()) + " on " + cache.machine()));
@@ -113,12 +113,12 @@ public final class StatCommand implements Command {
   }
 
   private static void printOrigin(ObjectInfo found, Session session) {
-    Optional<Explanation> known = explain(found, session, 0);
-    if (known.isEmpty()) {
+    Optional<Explanation> explanation = explain(found, session, 0);
+    if (explanation.isEmpty()) {
       found.producer().ifPresent(job -> session.field("job", job + ", whose record was deleted"));
       return;
     }
-    Explanation from = known.get();
+    Explanation from = explanation.get();
     ProvenanceViews.lines(from).forEach(session::field);
     session.field(
         "computed",

@@ -182,7 +182,7 @@ final class Sync {
 
   /// Whether `path`, or a folder above it, is one of the skipped entries.
   private static boolean isSkipped(Path root, String path, Set<Path> skipped) {
-    if (skipped.isEmpty() || !KeyFolder.isPath(path)) {
+    if (skipped.isEmpty() || !KeyFolder.isValidRelativePath(path)) {
       return false;
     }
     Path local = PathNames.parse(root, path);
@@ -228,7 +228,8 @@ final class Sync {
       FolderDownload download = new FolderDownload(session, folder);
       List<FolderDiff.Step.Pair> blocked = new ArrayList<>();
       Map<String, Listed> folders = new LinkedHashMap<>();
-      FolderDiff sides = diff(local(target), source).onFolder(folders::put);
+      FolderDiff sides =
+          diff(localTreeWithoutFollowingLinks(target), source).onFolder(folders::put);
       while (sides.hasNext()) {
         switch (sides.next()) {
           case FolderDiff.Step.Skipped _ -> {}
@@ -268,7 +269,7 @@ final class Sync {
   /// otherwise be deleted as extra files.
   private void reportRewrittenNames(ObjectName source, Path target, TransferReport report) {
     var names = new LocalNames(target);
-    diff(local(target), source)
+    diff(localTreeWithoutFollowingLinks(target), source)
         .forEachRemaining(step -> {
           if (step instanceof FolderDiff.Step.Pair pair && pair.local().isEmpty()) {
             names
@@ -288,8 +289,8 @@ final class Sync {
     if (!delete
         || settings.dryRun()
         || pair.local().isPresent()
-        || !KeyFolder.isPath(pair.path())
-        || LocalNames.forbidden(target, pair.path()).isPresent()) {
+        || !KeyFolder.isValidRelativePath(pair.path())
+        || LocalNames.forbiddenReason(target, pair.path()).isPresent()) {
       return false;
     }
     Path path = target;
@@ -389,7 +390,7 @@ final class Sync {
   }
 
   private void removeLocal(Path target, ObjectName source, TransferReport report) {
-    FolderDiff sides = diff(local(target), source);
+    FolderDiff sides = diff(localTreeWithoutFollowingLinks(target), source);
     while (sides.hasNext()) {
       session.stop().check();
       switch (sides.next()) {
@@ -431,7 +432,7 @@ final class Sync {
 
   /// Reads the local folder without following symbolic links, because their targets aren't part of
   /// the folder.
-  private LocalTree local(Path folder) {
+  private LocalTree localTreeWithoutFollowingLinks(Path folder) {
     return tree(folder, SymlinkMode.KEEP);
   }
 

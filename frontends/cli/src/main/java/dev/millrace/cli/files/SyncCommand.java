@@ -85,11 +85,11 @@ public final class SyncCommand implements Command {
     boolean delete = arguments.flag("--delete");
     boolean watch = arguments.flag("--watch");
     if (watch) {
-      arguments.refuse(
+      arguments.rejectIfPresent(
           List.of("--dry-run"),
           "%s can't be used with --watch: leave out --watch to preview the changes");
     } else {
-      arguments.refuse(
+      arguments.rejectIfPresent(
           List.of("--settle", "--alert-after"),
           "%s applies only when watching a folder: add --watch");
     }
@@ -121,10 +121,10 @@ public final class SyncCommand implements Command {
       throw new UsageException(
           "--watch only uploads: give an existing local folder first, then mr://BUCKET/FOLDER");
     } else {
-      arguments.refuse(
+      arguments.rejectIfPresent(
           List.of("--check"),
           "%s checks a local folder: give an existing local folder first, then mr://BUCKET/FOLDER");
-      arguments.refuse(
+      arguments.rejectIfPresent(
           List.of("--links", "--allow-missing-drive"),
           "%s only applies to uploads: remove the option");
       new Sync(session, settings, delete)
@@ -134,29 +134,29 @@ public final class SyncCommand implements Command {
 
   private static void refuseConflicts(Arguments arguments) {
     if (!arguments.flag("--watch")) {
-      arguments.refuse(
+      arguments.rejectIfPresent(
           List.of("--marker", "--max-delete"),
           "%s applies only when watching a folder: add --watch");
     } else if (!arguments.flag("--delete")) {
-      arguments.refuse(
+      arguments.rejectIfPresent(
           List.of("--max-delete"), "%s applies only with --delete: add it, or remove the option");
     }
     if (!arguments.flag("--delete")) {
-      arguments.refuse(
+      arguments.rejectIfPresent(
           List.of("--allow-missing-drive"),
           "%s applies only with --delete: add it, or remove the option");
     } else if (arguments.flag("--watch")) {
-      arguments.refuse(
+      arguments.rejectIfPresent(
           List.of("--allow-missing-drive"),
           "%s can't be used with --watch: use --confirm-missing when the watcher reports missing files");
     }
     if (arguments.flag("--check")) {
-      arguments.refuse(
+      arguments.rejectIfPresent(
           List.of("--watch", "--delete", "--confirm-missing"),
           "%s can't be used with --check, which changes nothing: remove one of them");
     }
     if (arguments.flag("--confirm-missing")) {
-      arguments.refuse(
+      arguments.rejectIfPresent(
           List.of("--watch", "--dry-run", "--include", "--exclude"),
           "%s can't be used with --confirm-missing: give only the watcher's folder and destination");
     }

@@ -106,7 +106,7 @@ public final class TransferReport implements AutoCloseable {
 
   /// Shows the progress of a single large file.
   void showProgress(long bytes, long totalBytes) {
-    progress.at(bytes, totalBytes, "");
+    progress.update(bytes, totalBytes, "");
   }
 
   synchronized void stored(String source, ObjectInfo version) {
@@ -116,7 +116,7 @@ public final class TransferReport implements AutoCloseable {
 
   synchronized void read(ObjectInfo version, long bytes, Path target) {
     copied(bytes);
-    progress.at(copiedBytes, -1, Printable.count(copiedCount, "file"));
+    progress.update(copiedBytes, -1, Printable.count(copiedCount, "file"));
     if (asJson) {
       Map<String, @Nullable Object> fields = JsonViews.ref(version.ref());
       fields.put("etag", version.etag());
@@ -268,7 +268,7 @@ public final class TransferReport implements AutoCloseable {
   @GuardedBy("this")
   private void showUploads() {
     if (!live) {
-      progress.at(copiedBytes, -1, copiedCount + " stored, " + unchangedCount + " unchanged");
+      progress.update(copiedBytes, -1, copiedCount + " stored, " + unchangedCount + " unchanged");
     }
   }
 

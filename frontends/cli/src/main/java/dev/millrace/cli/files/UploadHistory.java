@@ -51,7 +51,7 @@ final class UploadHistory {
   /// A local file as it was when it was stored.
   ///
   /// @param changeNanos the file's change time (`ctime`)
-  /// @param checks how many more times its content is to be compared with the store
+  /// @param remainingChecks how many more times its content is to be compared with the store
   /// @param drive the drive that held the file, as [dev.millrace.cli.local.Drives] identifies it
   record Entry(
       Stage stage,
@@ -59,16 +59,16 @@ final class UploadHistory {
       Instant modified,
       long changeNanos,
       String etag,
-      int checks,
+      int remainingChecks,
       String drive) {
-    boolean describes(LocalFile file) {
+    boolean matchesLocalFile(LocalFile file) {
       return stage != Stage.SENDING
           && sizeBytes == file.sizeBytes()
           && modified.equals(file.modified().toInstant());
     }
 
     /// Whether a stored version has the content that the watcher uploaded.
-    boolean owns(Listed stored) {
+    boolean matchesUpload(Listed stored) {
       return etag.equals(stored.etag())
           || (stage == Stage.SENDING
               && sizeBytes == stored.sizeBytes()
@@ -100,7 +100,7 @@ final class UploadHistory {
   /// The history file for a folder and its destination.
   static Path location(Path home, Path source, ObjectName target) {
     String pair = PathNames.shown(source.toAbsolutePath().normalize()) + "\n" + target;
-    String name = Text.hex(Digests.named("SHA-256").digest(pair.getBytes(UTF_8)));
+    String name = Text.hex(Digests.forAlgorithm("SHA-256").digest(pair.getBytes(UTF_8)));
     return home.resolve("watch").resolve(name.substring(0, NAME_LENGTH));
   }
 
@@ -204,7 +204,7 @@ final class UploadHistory {
         entry.modified().get(ChronoField.NANO_OF_SECOND),
         entry.changeNanos(),
         entry.etag(),
-        entry.checks(),
+        entry.remainingChecks(),
         entry.drive());
   }
 

@@ -26,13 +26,13 @@ import java.util.function.LongConsumer;
 public final class Uploads {
   private final Files files;
   private final StopSignal stop;
-  private final boolean requireFull;
+  private final boolean requireAllCopies;
 
-  /// @param requireFull whether to fail an upload unless all of its copies can be written
-  public Uploads(Session session, boolean requireFull) {
+  /// @param requireAllCopies whether to fail an upload unless all of its copies can be written
+  public Uploads(Session session, boolean requireAllCopies) {
     this.files = session.files();
     this.stop = session.stop();
-    this.requireFull = requireFull;
+    this.requireAllCopies = requireAllCopies;
   }
 
   /// The result for one file.
@@ -44,7 +44,7 @@ public final class Uploads {
   }
 
   /// Stores a file in its current state. Throws failures of the store, and CANCELLED.
-  public Sent file(LocalFile file, BucketName bucket, ObjectKey key, LongConsumer progress) {
+  public Sent uploadFile(LocalFile file, BucketName bucket, ObjectKey key, LongConsumer progress) {
     WatchedInput input;
     try {
       input = file.open(stop);
@@ -67,22 +67,22 @@ public final class Uploads {
   }
 
   /// Stores a file, and throws the failures of both the file and the store.
-  public ObjectInfo fileOrFail(
+  public ObjectInfo uploadFileOrFail(
       LocalFile file, BucketName bucket, ObjectKey key, LongConsumer progress) {
-    return switch (file(file, bucket, key, progress)) {
+    return switch (uploadFile(file, bucket, key, progress)) {
       case Sent.Stored stored -> stored.version();
       case Sent.Refused refused -> throw refused.why();
     };
   }
 
   /// Stores standard input, `source`, until its end.
-  public ObjectInfo stream(
+  public ObjectInfo uploadStream(
       InputStream source, BucketName bucket, ObjectKey key, LongConsumer progress) {
-    return stream(source, bucket, key, Map.of(), new Precondition.None(), progress);
+    return uploadStream(source, bucket, key, Map.of(), new Precondition.None(), progress);
   }
 
   /// Stores a stream with user metadata, provided that `condition` holds.
-  public ObjectInfo stream(
+  public ObjectInfo uploadStream(
       InputStream source,
       BucketName bucket,
       ObjectKey key,
@@ -94,7 +94,7 @@ public final class Uploads {
       return files.put(
           new PutRequest(
                   bucket, key, metadata, condition, Optional.empty(), Optional.empty(), progress)
-              .requiringFull(requireFull),
+              .requiringFull(requireAllCopies),
           input);
     } catch (MillraceException e) {
       throw input.failure.orElse(e);
@@ -111,7 +111,7 @@ public final class Uploads {
             expectedBytes,
             Optional.empty(),
             progress)
-        .requiringFull(requireFull);
+        .requiringFull(requireAllCopies);
   }
 
   /// Wraps standard input so that an interrupt ends it with a failure. An ordinary end of file

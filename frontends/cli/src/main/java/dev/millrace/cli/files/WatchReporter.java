@@ -48,7 +48,7 @@ final class WatchReporter {
   private static final int MAX_PROBLEMS = 5;
 
   /// The parts of a status whose change is worth an early check-in.
-  private record Summary(Optional<Instant> upload, Optional<String> waiting, boolean troubled) {}
+  private record Summary(Optional<Instant> upload, Optional<String> waiting, boolean hasProblems) {}
 
   private final Supplier<WatchStatus> watch;
   private final Optional<Duration> maxSilence;

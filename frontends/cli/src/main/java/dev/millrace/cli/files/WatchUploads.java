@@ -102,7 +102,7 @@ final class WatchUploads {
   /// Uploads files in parallel, oldest first. The newest file of each folder goes after the other
   /// files in and below that folder, because it may be a marker that tells readers that the folder
   /// is complete.
-  void inParallel(List<Due> batch) {
+  void uploadInParallel(List<Due> batch) {
     lookUpStoredFiles(batch);
     List<Due> ordered = batch.stream().sorted(OLDEST_FIRST).toList();
     Map<String, Due> newest = new HashMap<>();
@@ -132,7 +132,7 @@ final class WatchUploads {
   /// Uploads the files one at a time, skipping those that aren't `ready` when their turn comes.
   /// Files whose uploads have often ended with a server failure go last, and the others oldest
   /// first.
-  void inSequence(List<Due> batch, Predicate<Due> ready) {
+  void uploadInSequence(List<Due> batch, Predicate<Due> ready) {
     lookUpStoredFiles(batch);
     for (Due due :
         batch.stream()
@@ -166,7 +166,7 @@ final class WatchUploads {
   /// Finds the stored counterparts of the files, and which of them are lost.
   private void lookUpStoredFiles(List<Due> batch) {
     resetIfBucketReplaced();
-    history.setProperty("drive", drives.of(options.source()));
+    history.setProperty("drive", drives.driveOf(options.source()));
     TreeSet<String> paths = new TreeSet<>(KeyOrder::compare);
     batch.forEach(due -> paths.add(due.path()));
     String folder = SpecialFileNames.folder(paths.first());
@@ -229,17 +229,18 @@ final class WatchUploads {
       this.due = due;
       this.path = due.path();
       this.file = due.file();
-      this.drive = drives.of(PathNames.parse(options.source(), SpecialFileNames.folder(path)));
+      this.drive = drives.driveOf(PathNames.parse(options.source(), SpecialFileNames.folder(path)));
       this.historyEntry = history.get(path);
       this.current = Optional.ofNullable(stored.get(path));
       this.growth = files.growth(path);
       if (SpecialFileNames.isTemporary(path)
-          && historyEntry.filter(entry -> entry.describes(file)).isEmpty()) {
+          && historyEntry.filter(entry -> entry.matchesLocalFile(file)).isEmpty()) {
         // Record a file with a temporary name in the history before sending it. Its stored copy
         // must be cleaned up later, even if the response to this upload is lost.
         String etag =
             current
-                .filter(listed -> historyEntry.isPresent() && historyEntry.get().owns(listed))
+                .filter(
+                    listed -> historyEntry.isPresent() && historyEntry.get().matchesUpload(listed))
                 .map(Listed::etag)
                 .orElse("");
         history.put(path, entry(Stage.SENDING, etag, 0));
@@ -256,7 +257,7 @@ final class WatchUploads {
           throw e;
         }
         if (e.code().kind() != ErrorCode.Kind.USER) {
-          results.add(() -> files.interrupted(path, clock.nanoTime()));
+          results.add(() -> files.recordOutage(path, clock.nanoTime()));
           throw e;
         }
         failed(
@@ -274,12 +275,14 @@ final class WatchUploads {
       Optional<Entry> unchanged = historyEntry.filter(this::isUnchangedSince);
       Optional<Listed> same =
           readable.filter(listed ->
-              unchanged.map(entry -> entry.owns(listed)).orElseGet(() -> hasSameBytes(listed)));
+              unchanged
+                  .map(entry -> entry.matchesUpload(listed))
+                  .orElseGet(() -> hasSameBytes(listed)));
       if (same.isPresent() && FolderUpload.hasAttributes(same.get(), file)) {
         boolean recent = clock.currentMillis() - same.get().storedMillis() < RECENT_MILLIS;
         int remainingChecks =
             unchanged
-                .map(Entry::checks)
+                .map(Entry::remainingChecks)
                 .orElse(
                     historyEntry.isPresent() || due.distrusted()
                         ? WatchedFiles.VERIFICATIONS
@@ -304,9 +307,9 @@ final class WatchUploads {
       boolean trusted =
           options.upload().byTime()
               && !due.distrusted()
-              && entry.checks() == 0
+              && entry.remainingChecks() == 0
               && entry.changeNanos() == due.changeNanos();
-      return entry.describes(file) && (trusted || hasDigest(entry.etag()));
+      return entry.matchesLocalFile(file) && (trusted || hasDigest(entry.etag()));
     }
 
     /// Whether the stored file has the same content as the local one. Size and time are trusted
@@ -364,10 +367,10 @@ final class WatchUploads {
           growth
               .filter(before ->
                   before.sizeBytes() < file.sizeBytes()
-                      && tailChecksum(before.sizeBytes()) == before.tail())
+                      && tailChecksum(before.sizeBytes()) == before.tailChecksum())
               .isPresent();
       results.add(() -> {
-        files.uploaded(path, tail, appended, clock.nanoTime());
+        files.recordUpload(path, tail, appended, clock.nanoTime());
         stored(etag, WatchedFiles.VERIFICATIONS);
         var _ = history.save(); // The watcher reports a failure at the end of its step.
       });
@@ -390,7 +393,7 @@ final class WatchUploads {
 
     private void stored(String etag, int remainingChecks) {
       history.put(path, entry(Stage.STORED, etag, remainingChecks));
-      files.stored(path, remainingChecks, clock.nanoTime());
+      files.recordStored(path, remainingChecks, clock.nanoTime());
     }
 
     private void conflict(String etag) {
@@ -409,12 +412,13 @@ final class WatchUploads {
       if (!files.isInConflict(path)) {
         session.printNotice(why);
       }
-      files.conflict(path, why, clock.nanoTime());
+      files.recordConflict(path, why, clock.nanoTime());
     }
 
     private void failed(MillraceException error) {
       report.failed(error);
-      results.add(() -> files.failed(path, String.valueOf(error.getMessage()), clock.nanoTime()));
+      results.add(
+          () -> files.recordFailure(path, String.valueOf(error.getMessage()), clock.nanoTime()));
     }
 
     private Entry entry(Stage stage, String etag, int remainingChecks) {

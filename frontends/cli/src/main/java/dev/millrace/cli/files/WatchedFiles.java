@@ -69,9 +69,9 @@ final class WatchedFiles {
 
   /// The upload history of a file that may be growing.
   ///
-  /// @param tail a checksum of the last bytes that were stored
+  /// @param tailChecksum a checksum of the last bytes that were stored
   /// @param intervalNanos the minimum time between uploads, or 0 if the last one wasn't an append
-  record Growth(long sizeBytes, long tail, long storedNanos, long intervalNanos) {}
+  record Growth(long sizeBytes, long tailChecksum, long storedNanos, long intervalNanos) {}
 
   private static final class State {
     long sizeBytes;
@@ -286,7 +286,7 @@ final class WatchedFiles {
   /// Returns a file that must be stored, or cleaned up, before this marker may be stored. Files
   /// that are waiting for upload and are older than the marker always block it. Newer ones block it
   /// only until `OVERDUE_SETTLES` times the settle time has passed since the marker last changed.
-  Optional<String> blocker(String marker) {
+  Optional<String> fileBlockingMarker(String marker) {
     State markerState = state(marker);
     String folder = SpecialFileNames.folder(marker);
     boolean waitsForNewerFiles =
@@ -338,7 +338,7 @@ final class WatchedFiles {
   }
 
   /// Records that the watcher has created a version of the file, for the backoff of growing files.
-  void uploaded(String path, long tail, boolean appended, long nowNanos) {
+  void recordUpload(String path, long tailChecksum, boolean appended, long nowNanos) {
     State state = state(path);
     long intervalNanos = 0;
     if (appended && state.growth != null) {
@@ -347,11 +347,11 @@ final class WatchedFiles {
               MAX_APPEND_INTERVAL_NANOS,
               Math.max(4 * settleNanos, 2 * state.growth.intervalNanos()));
     }
-    state.growth = new Growth(state.sizeBytes, tail, nowNanos, intervalNanos);
+    state.growth = new Growth(state.sizeBytes, tailChecksum, nowNanos, intervalNanos);
   }
 
   /// Records that the store has the file's content, and schedules the next of its remaining checks.
-  void stored(String path, int checks, long nowNanos) {
+  void recordStored(String path, int checks, long nowNanos) {
     long firstCheckNanos = FIRST_CHECK_SETTLES * settleNanos;
     conflicts.remove(path);
     schedule(
@@ -365,7 +365,7 @@ final class WatchedFiles {
 
   /// Records that someone removed or replaced the stored file. It is compared again from time to
   /// time, so that the problem clears once the file has been restored.
-  void conflict(String path, String why, long nowNanos) {
+  void recordConflict(String path, String why, long nowNanos) {
     conflicts.put(path, why);
     schedule(path, Action.UPLOAD, nowNanos + CONFLICT_RETRY_NANOS);
   }
@@ -394,7 +394,7 @@ final class WatchedFiles {
   }
 
   /// Schedules another attempt, with exponential backoff.
-  void failed(String path, String why, long nowNanos) {
+  void recordFailure(String path, String why, long nowNanos) {
     Pending pending = pending(path, state(path), nowNanos);
     pending.retryNanos = Math.min(MAX_RETRY_NANOS, Math.max(settleNanos, 2 * pending.retryNanos));
     pending.dueNanos = nowNanos + pending.retryNanos;
@@ -402,7 +402,7 @@ final class WatchedFiles {
   }
 
   /// Records that the server failed during the file's upload, which may nonetheless have succeeded.
-  void interrupted(String path, long nowNanos) {
+  void recordOutage(String path, long nowNanos) {
     Pending pending = pending(path, state(path), nowNanos);
     pending.outages++;
     pending.distrusted = true;

@@ -69,7 +69,7 @@ final class WholeMove {
 
   /// Rejects the options that require `--whole`. A plain move would ignore them and overwrite
   /// files.
-  static void refuseOptions(Arguments arguments) {
+  static void rejectOptionsThatNeedWhole(Arguments arguments) {
     if (Stream.of(CONFLICTS, MERGE, LEAVE_RIGHTS, YES, DRY_RUN).anyMatch(arguments::flag)) {
       throw new UsageException(
           "--merge, --conflicts, --leave-rights, --yes and --dry-run need --whole: add it");
@@ -94,7 +94,7 @@ final class WholeMove {
     if (arguments.flag(DRY_RUN)) {
       Stream<String> conflicts =
           plan.conflicts().stream().map(it -> Text.printable(it.toString()) + " already exists.");
-      String sum =
+      String summary =
           "would move %s, %s, with %s"
               .formatted(
                   Printable.count(plan.files(), "file"),
@@ -102,7 +102,7 @@ final class WholeMove {
                   Printable.count(plan.conflictCount(), "conflict"));
       session.printResult(
           plan,
-          Stream.of(conflicts, plan.effects().stream().map(Effect::text), Stream.of(sum))
+          Stream.of(conflicts, plan.effects().stream().map(Effect::text), Stream.of(summary))
               .flatMap(Function.identity())
               .collect(Collectors.joining("\n")));
       return;
@@ -185,7 +185,7 @@ final class WholeMove {
           .move(
               request,
               now ->
-                  shown.at(
+                  shown.update(
                       0, -1, now.files() + " of " + Printable.count(now.totalFiles(), "file")));
     }
   }

@@ -19,7 +19,7 @@ record Blob(String name, long sizeBytes, Optional<String> digest, Opener content
     InputStream open() throws IOException;
   }
 
-  Blob expecting(String expectedDigest) {
+  Blob withExpectedDigest(String expectedDigest) {
     return new Blob(name, sizeBytes, Optional.of(expectedDigest), content);
   }
 

@@ -26,7 +26,7 @@ public enum Compression {
   static final int BUFFER_BYTES = (int) (64 * ByteUnits.KIB);
 
   /// Detects an archive's compression from its first bytes, which it consumes.
-  static Compression of(InputStream archive) throws IOException {
+  static Compression detect(InputStream archive) throws IOException {
     byte[] head = archive.readNBytes(TarConstants.DEFAULT_RCDSIZE);
     String hex = Text.hex(head);
     if (hex.startsWith("1f8b")) {
@@ -51,7 +51,7 @@ public enum Compression {
   public static InputStream decompress(InputStream archive) throws IOException {
     InputStream bytes = new BufferedInputStream(archive, BUFFER_BYTES);
     bytes.mark(BUFFER_BYTES);
-    Compression compression = of(bytes);
+    Compression compression = detect(bytes);
     bytes.reset();
     InputStream content =
         switch (compression) {

@@ -57,7 +57,7 @@ public record ImageConfig(
   /// Reads the configuration from the start of a stored image.
   ///
   /// @return nothing if this is not a stored image, or if it ends before the configuration does
-  public static Optional<ImageConfig> inArchive(InputStream archive) {
+  public static Optional<ImageConfig> readFromStoredImage(InputStream archive) {
     try (InputStream content = Compression.decompress(archive)) {
       var tar = new TarScanner(content);
       for (String name : List.of(ImageSettings.ENTRY, ImageSettings.CONFIG_ENTRY)) {

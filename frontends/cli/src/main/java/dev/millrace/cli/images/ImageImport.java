@@ -72,27 +72,27 @@ public final class ImageImport {
   /// Returns the workers' CPU architecture. This machine's architecture is only the last resort,
   /// because it may differ, for example on a Mac with an ARM processor.
   private static String workersArchitecture(Session session) {
-    List<String> known =
+    List<String> reported =
         Failures.emptyOn(
                 Failures.USER_ERRORS,
                 () -> session.call(ResourceOperations.LIST_LOAD, ResourceQuery.CURRENT))
             .map(LoadList::architectures)
             .orElse(List.of());
-    if (!known.isEmpty()) {
-      return known.getFirst();
+    if (!reported.isEmpty()) {
+      return reported.getFirst();
     }
-    String own = ImageInfo.architectureOf(System.getProperty("os.arch"));
+    String localArchitecture = ImageInfo.architectureOf(System.getProperty("os.arch"));
     session.printNotice(
         "no worker has reported that it can run images, so this machine's platform linux/%s is assumed: if the workers differ, use 'millrace environments add --platform'"
-            .formatted(own));
-    return own;
+            .formatted(localArchitecture));
+    return localArchitecture;
   }
 
   /// Rejects a source whose name shows that it is a Singularity or Apptainer (SIF) image, which
   /// isn't supported.
   public static void refuseSif(String source) {
     if (source.matches("(?is)(library|shub|oras)://.*|(?!docker://).*\\.(sif|simg)")) {
-      throw named(source, ImageErrors.sif());
+      throw withSourceName(source, ImageErrors.sif());
     }
   }
 
@@ -171,7 +171,8 @@ public final class ImageImport {
           if (isSif(path)) {
             throw ImageErrors.sif();
           }
-          Optional<ImageConfig> stored = ImageConfig.inArchive(Files.newInputStream(path));
+          Optional<ImageConfig> stored =
+              ImageConfig.readFromStoredImage(Files.newInputStream(path));
           return stored.isPresent()
               ? copyStored(path, stored.get(), sink)
               : readArchive(path, imageName, sink);
@@ -194,7 +195,7 @@ public final class ImageImport {
       throws IOException {
     try (InputStream head = Files.newInputStream(path);
         FileChannel file = FileChannel.open(path)) {
-      if (Compression.of(head) == Compression.NONE) {
+      if (Compression.detect(head) == Compression.NONE) {
         return flatten(ImageFiles.inArchive(file::read, file.size()), imageName, sink);
       }
     }
@@ -224,7 +225,7 @@ public final class ImageImport {
         } catch (IOException e) {
           throw LocalErrors.writing(EncryptedTempFile.systemFolder(), e);
         }
-        progress.at(bytes, -1, "");
+        progress.update(bytes, -1, "");
       }
     } catch (IOException _) {
       throw ImageErrors.damaged("the archive can't be decompressed");
@@ -241,7 +242,7 @@ public final class ImageImport {
       Flattener.Listener listener =
           (bytes, totalBytes) -> {
             session.stop().check();
-            progress.at(bytes, totalBytes, "");
+            progress.update(bytes, totalBytes, "");
           };
       new Flattener(image.config(), image.layers(), listener).write(sink);
       return image.info();
@@ -255,11 +256,11 @@ public final class ImageImport {
     try {
       return work.run();
     } catch (MillraceException e) {
-      throw e.code() == ErrorCode.INVALID_ARGUMENT ? named(source, e) : e;
+      throw e.code() == ErrorCode.INVALID_ARGUMENT ? withSourceName(source, e) : e;
     }
   }
 
-  private static MillraceException named(String source, MillraceException refusal) {
+  private static MillraceException withSourceName(String source, MillraceException refusal) {
     return MillraceException.invalid(Text.printable(source) + ": " + refusal.getMessage(), refusal);
   }
 }

@@ -90,7 +90,7 @@ final class ImageIndex {
       // skopeo's `dir:` format, which `podman save --format docker-dir` writes too.
       if (isImage(manifest)) {
         BlobSource blobs = byDigest(files);
-        consider(
+        addCandidate(
             blobs.find(manifest.get("config")),
             () -> layers(manifest, blobs),
             List.of(),
@@ -103,8 +103,8 @@ final class ImageIndex {
       String configName = entry.get("Config").text();
       Blob config = files.require(configName);
       String hex = configName.replaceFirst("(?s)^.*[/:]", "").replaceFirst("\\.json$", "");
-      consider(
-          hex.matches("[0-9a-f]{64}") ? config.expecting("sha256:" + hex) : config,
+      addCandidate(
+          hex.matches("[0-9a-f]{64}") ? config.withExpectedDigest("sha256:" + hex) : config,
           () -> requireAll(entry.get("Layers").texts()),
           entry.get("RepoTags").texts(),
           List.of());
@@ -133,24 +133,25 @@ final class ImageIndex {
     JsonValue json = JsonValue.parse(ociBlob(entry).read());
     if (json.get("manifests").isMissing()) {
       if (isImage(json)) {
-        consider(ociBlob(json.get("config")), () -> layers(json, this::ociBlob), names, digests);
+        addCandidate(
+            ociBlob(json.get("config")), () -> layers(json, this::ociBlob), names, digests);
       }
       return;
     }
     // `docker save` keeps the whole index, but only the platforms that were pulled.
-    List<JsonValue> present = new ArrayList<>();
+    List<JsonValue> pulledEntries = new ArrayList<>();
     for (JsonValue child : json.get("manifests").items()) {
       if (files.find(ociName(child)).isPresent()) {
-        present.add(child);
+        pulledEntries.add(child);
       }
     }
-    for (JsonValue child : forPlatform(present, platform, otherPlatforms)) {
+    for (JsonValue child : forPlatform(pulledEntries, platform, otherPlatforms)) {
       readOci(child, names, digests);
     }
   }
 
   private Blob ociBlob(JsonValue descriptor) throws IOException {
-    return files.require(ociName(descriptor)).expecting(descriptor.get("digest").text());
+    return files.require(ociName(descriptor)).withExpectedDigest(descriptor.get("digest").text());
   }
 
   private static String ociName(JsonValue descriptor) {
@@ -170,7 +171,7 @@ final class ImageIndex {
   static BlobSource byDigest(ImageFiles files) {
     return descriptor -> {
       String digest = descriptor.get("digest").text();
-      return files.require(Blob.hexOf(digest)).expecting(digest);
+      return files.require(Blob.hexOf(digest)).withExpectedDigest(digest);
     };
   }
 
@@ -182,8 +183,8 @@ final class ImageIndex {
     return layers;
   }
 
-  private void consider(Blob configFile, Layers layers, List<String> names, List<String> digests)
-      throws IOException {
+  private void addCandidate(
+      Blob configFile, Layers layers, List<String> names, List<String> digests) throws IOException {
     ImageConfig config = ImageConfig.parse(configFile.read());
     // An OCI name can be a bare tag such as `latest`, which is not a reference.
     List<String> references =
@@ -204,7 +205,7 @@ final class ImageIndex {
     if (first.isEmpty()) {
       first = Optional.of(new Image(config, layers.find(), info));
     }
-    suitable.merge(info.id(), info, (known, _) -> known.alsoKnownAs(digests, references));
+    suitable.merge(info.id(), info, (existing, _) -> existing.alsoKnownAs(digests, references));
   }
 
   private static boolean isWanted(String word, List<String> names, ImageInfo info) {

@@ -115,7 +115,7 @@ final class Skopeo {
           () -> {
             long bytes = sizeBytes(folder);
             Flattener.checkSizes(List.of(bytes));
-            progress.at(bytes, totalBytes, "");
+            progress.update(bytes, totalBytes, "");
           });
     }
     ImageFiles files = ImageFiles.inFolder(folder);

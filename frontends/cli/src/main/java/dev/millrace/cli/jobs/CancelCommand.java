@@ -21,7 +21,7 @@ public final class CancelCommand implements Command {
   public void run(Arguments arguments, Session session) {
     List<JobId> ids = arguments.words().stream().map(JobText::parse).toList();
     List<JobProgress> stopped = new ArrayList<>();
-    session.each(ids, id -> stopped.add(session.jobs().cancel(id)));
+    session.forEachItem(ids, id -> stopped.add(session.jobs().cancel(id)));
     if (session.json()) {
       session.printJson(stopped.stream(), JsonViews::job);
     } else {

@@ -51,7 +51,7 @@ final class CutOptions {
   /// which doesn't join outputs.
   ///
   /// @param option the option that makes each task read one whole file
-  private static Cut whole(Arguments arguments, String option) {
+  private static Cut unsplitCut(Arguments arguments, String option) {
     for (String other : ALL) {
       boolean mergesOutputHeaders =
           (other.equals(KEEP_HEADER) || other.equals(HEADER_PREFIX))
@@ -66,7 +66,7 @@ final class CutOptions {
     return new Cut(Cut.Unit.WHOLE, 0, "");
   }
 
-  static Cut cut(Arguments arguments) {
+  static Cut parse(Arguments arguments) {
     if (arguments.value(HEADER_PREFIX).filter(String::isEmpty).isPresent()) {
       throw new UsageException(
           HEADER_PREFIX
@@ -75,7 +75,7 @@ final class CutOptions {
     for (String option :
         List.of(RunArguments.EACH, ExecutableOptions.ROWS, ExecutableOptions.AS_FILE)) {
       if (arguments.flag(option)) {
-        return whole(arguments, option);
+        return unsplitCut(arguments, option);
       }
     }
     List<String> recordOptions = Stream.of(START, END, LINES).filter(arguments::flag).toList();

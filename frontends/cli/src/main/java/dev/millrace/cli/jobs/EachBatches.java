@@ -37,7 +37,7 @@ final class EachBatches {
   /// Returns requests that together contain each input exactly once, pinned to its current version.
   ///
   /// @throws UsageException if an output would overwrite another output or an input
-  static List<JobRequest> of(JobRequest fullRequest, Files files) {
+  static List<JobRequest> split(JobRequest fullRequest, Files files) {
     List<Input> inputs = inputs(fullRequest, files);
     checkOutputs(fullRequest, inputs);
     CompanionRule companions = fullRequest.program().settings().companions();

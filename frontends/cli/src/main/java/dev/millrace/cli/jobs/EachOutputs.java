@@ -95,7 +95,7 @@ final class EachOutputs implements RunOutput {
     InputNames names = inputs.names();
     Map<String, String> outputs = names.byOutput(program);
     outputs.keySet().stream()
-        .filter(output -> LocalNames.forbidden(folder, output).isEmpty())
+        .filter(output -> LocalNames.forbiddenReason(folder, output).isEmpty())
         .forEach(output -> inputs.refuseAsOutput(PathNames.parse(folder, output)));
     Path absolute = folder.toAbsolutePath().normalize();
     String job =
@@ -106,7 +106,7 @@ final class EachOutputs implements RunOutput {
   }
 
   @Override
-  public Optional<ObjectName> published() {
+  public Optional<ObjectName> storeDestination() {
     return Optional.of(storedPrefix);
   }
 
@@ -135,7 +135,7 @@ final class EachOutputs implements RunOutput {
   /// @param prefix the output prefix as the node stores it, including the account ID that a gateway
   ///   prepends
   private void download(String prefix, Session session) {
-    Map<Written, Listed> current = current(prefix, session);
+    Map<Written, Listed> current = currentOutputFiles(prefix, session);
     WrittenFiles written = new WrittenFiles(LocalInputs.realPath(folder), session);
     current.keySet().forEach(written::add);
     removeOutdated(written, current.keySet());
@@ -155,7 +155,7 @@ final class EachOutputs implements RunOutput {
   }
 
   /// Returns the stored output files of the current inputs, in key order.
-  private Map<Written, Listed> current(String prefix, Session session) {
+  private Map<Written, Listed> currentOutputFiles(String prefix, Session session) {
     Map<Written, Listed> current = new LinkedHashMap<>();
     StoredListing listing = StoredListing.all(session.files(), storedPrefix.bucket(), prefix);
     while (listing.hasNext()) {
@@ -181,7 +181,9 @@ final class EachOutputs implements RunOutput {
   private void handleOrphans(WrittenFiles written, Session session) {
     Set<String> orphanedOutputs = new HashSet<>();
     for (Written file :
-        removable(written, it -> !outputs.containsKey(it.output()) && inputs.lacks(it.input()))) {
+        removable(
+            written,
+            it -> !outputs.containsKey(it.output()) && inputs.isMissingFromSelection(it.input()))) {
       if (!prune || written.remove(file)) {
         orphanedOutputs.add(file.output());
       }

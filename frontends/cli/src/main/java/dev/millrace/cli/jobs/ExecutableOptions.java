@@ -161,7 +161,7 @@ public final class ExecutableOptions {
         .example("millrace run --exec 'sed -n /error/p' mr://lab/logs/ -o errors.txt")
         .example("millrace run --each --exec 'unzip -l {}' mr://lab/zips/ -o mr://lab/lists/")
         .example("millrace run --exec 'sort | uniq -c' --split whole table.txt");
-    return PageText.of(syntax.page(), Syntax.common());
+    return PageText.of(syntax.page(), Syntax.commonOptionLines());
   }
 
   boolean hasCommand() {
@@ -172,13 +172,13 @@ public final class ExecutableOptions {
   /// program also accepts.
   void refuseWithoutCommand(List<String> shared) {
     String message = "option '%s' works only with --exec: add --exec or remove the option";
-    arguments.refuse(CutOptions.ALL, message);
-    arguments.refuse(
+    arguments.rejectIfPresent(CutOptions.ALL, message);
+    arguments.rejectIfPresent(
         OTHER_EXEC_OPTIONS.stream().filter(option -> !shared.contains(option)).toList(), message);
   }
 
   /// Whether the result is a set of files (`--files`).
-  boolean files() {
+  boolean collectsFiles() {
     boolean files = arguments.flag("--files");
     if (files && arguments.value("--reduce").isPresent()) {
       throw new UsageException(
@@ -191,9 +191,10 @@ public final class ExecutableOptions {
   /// looked up.
   Executable bareProgram() {
     String command = arguments.value(EXEC).orElseThrow();
-    Cut cut = CutOptions.cut(arguments);
+    Cut cut = CutOptions.parse(arguments);
     return UsageException.parsing(() ->
-        new Executable(command, cut, arguments.value("--reduce"), files(), List.of(), settings()));
+        new Executable(
+            command, cut, arguments.value("--reduce"), collectsFiles(), List.of(), settings()));
   }
 
   /// Builds the complete program, which involves looking up its environment and uploading the files
@@ -201,7 +202,7 @@ public final class ExecutableOptions {
   Executable program(Session session) {
     Executable bare = bareProgram();
     Optional<ObjectRef> environment =
-        arguments.value(ENVIRONMENT).map(word -> EnvironmentNames.existing(word, session));
+        arguments.value(ENVIRONMENT).map(word -> EnvironmentNames.resolveExisting(word, session));
     return bare.with(bare.settings().withEnvironmentArchive(environment))
         .withShipped(
             arguments.values("--ship").stream().map(new ShippedUploads(session)::ship).toList());
@@ -271,7 +272,7 @@ public final class ExecutableOptions {
   }
 
   /// Reads the job options for an instruction. The only limit that can be set is the output size.
-  JobOptions ofInstruction() {
+  JobOptions instructionOptions() {
     if (arguments.values(MAX_OUTPUT).size() > 1) {
       throw new UsageException("option '" + MAX_OUTPUT + "' is given twice: use only one of them");
     }

@@ -25,10 +25,10 @@ final class InputNames {
 
   /// Records that all files matching a folder or pattern were selected as inputs.
   ///
-  /// @param head the text that precedes the key in the files' full names
-  void addSelection(String head, KeySelection selection) {
-    selections.add(
-        name -> name.startsWith(head) && selection.selects(name.substring(head.length())));
+  /// @param namePrefix the text that precedes the key in the files' full names
+  void addSelection(String namePrefix, KeySelection selection) {
+    selections.add(name ->
+        name.startsWith(namePrefix) && selection.selects(name.substring(namePrefix.length())));
   }
 
   /// Maps each output to the name of its main input.
@@ -49,7 +49,7 @@ final class InputNames {
 
   /// Whether the name matches one of the selected folders or patterns but isn't among the inputs,
   /// which means that the file no longer exists.
-  boolean lacks(String name) {
+  boolean isMissingFromSelection(String name) {
     return !has(name) && selections.stream().anyMatch(selection -> selection.test(name));
   }
 }

@@ -66,7 +66,7 @@ public final class InputsCommand implements Command {
   private record Copy(BucketName bucket, Listed listed) {
     String name() {
       return bucket.equals(BucketName.INPUTS)
-          ? UploadedInputKey.name(listed.key())
+          ? UploadedInputKey.localPathOf(listed.key())
           : "shipped: " + listed.key();
     }
   }
@@ -89,7 +89,7 @@ public final class InputsCommand implements Command {
     if (shipped.isEmpty()) {
       return Stream.empty();
     }
-    Stream<Program> ofRules =
+    Stream<Program> rulePrograms =
         session
             .call(RuleOperations.LIST_RULES, new RuleOperations.RuleFilter(Optional.empty()))
             .rules()
@@ -98,11 +98,11 @@ public final class InputsCommand implements Command {
                 session.call(RuleOperations.GET_RULE, new RuleOperations.RuleName(rule.name())))
             .flatMap(rule -> rule.definition().job().stream())
             .map(json -> JobJson.request(JsonObject.parse(json.getBytes(UTF_8))).program());
-    Stream<Program> ofJobs =
+    Stream<Program> jobPrograms =
         session.jobs().stream(new JobFilter(Optional.empty(), true))
             .map(it -> it.job().spec().program());
     Set<String> used =
-        Stream.concat(ofRules, ofJobs)
+        Stream.concat(rulePrograms, jobPrograms)
             .flatMap(it ->
                 it instanceof Program.Executable command
                     ? command.shipped().stream()

@@ -52,7 +52,7 @@ public final class JobCommand implements Command {
     }
     Optional<JobHistory> history =
         arguments.flag("--pieces")
-            ? Optional.of(JobHistory.whole(explanation -> jobs.pieces(id, explanation)))
+            ? Optional.of(JobHistory.whole(fromAttempt -> jobs.pieces(id, fromAttempt)))
             : Optional.empty();
     if (session.json()) {
       Map<String, @Nullable Object> fields =
@@ -138,7 +138,7 @@ public final class JobCommand implements Command {
               + " of "
               + ByteUnits.format(progress.inputBytesTotal())
               + ", "
-              + JobText.pieces(progress));
+              + JobText.taskCount(progress));
     }
     if (!job.state().ended()) {
       session.field("speed", JobText.speed(progress));

@@ -29,7 +29,7 @@ public final class JobText {
   }
 
   /// Formats a job's progress as a percentage such as `45%`, or `-` while it is unknown.
-  static String done(JobProgress progress) {
+  static String percentDone(JobProgress progress) {
     if (progress.job().state() == JobState.SUCCEEDED) {
       return "100%";
     }
@@ -38,16 +38,16 @@ public final class JobText {
   }
 
   /// Formats the task count, such as `3 of 17 tasks`.
-  static String pieces(JobProgress progress) {
+  static String taskCount(JobProgress progress) {
     return progress.piecesDone() + " of " + Printable.count(progress.piecesTotal(), "task");
   }
 
   /// Returns the note shown on a job's progress bar: any resources, such as memory, whose limits
   /// the sandbox can't enforce, and the task count.
-  static String note(JobProgress progress) {
+  static String progressNote(JobProgress progress) {
     return progress.notLimited().isEmpty()
-        ? pieces(progress)
-        : notLimited(progress) + " not limited, " + pieces(progress);
+        ? taskCount(progress)
+        : notLimited(progress) + " not limited, " + taskCount(progress);
   }
 
   /// Returns the details for the progress line of a cluster job, most important first.
@@ -70,7 +70,7 @@ public final class JobText {
     if (progress.bytesPerSecond() > 0) {
       facts.add(speed(progress));
     }
-    facts.add(note(progress));
+    facts.add(progressNote(progress));
     return facts;
   }
 

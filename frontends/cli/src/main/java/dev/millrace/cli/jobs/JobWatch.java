@@ -81,14 +81,14 @@ final class JobWatch implements AutoCloseable {
     if (hidden) {
       return;
     }
-    progress.remaining(latest.remaining().map(Remaining::millis));
-    progress.facts(
+    progress.setTimeLeft(latest.remaining().map(Remaining::millis));
+    progress.setDetails(
         latest.spread().map(spread -> JobText.progressDetails(latest, spread)).orElse(List.of()));
     latest.spread().flatMap(JobSpread::waiting).ifPresent(this::reportWaitOnce);
-    progress.at(
+    progress.update(
         latest.inputBytesDone(),
         latest.inputBytesTotal(),
-        latest.stall().orElseGet(() -> JobText.note(latest)));
+        latest.stall().orElseGet(() -> JobText.progressNote(latest)));
   }
 
   /// Reports that the job is waiting for capacity. This can take hours, so it is printed even if

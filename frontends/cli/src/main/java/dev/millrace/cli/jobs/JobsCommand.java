@@ -85,7 +85,7 @@ public final class JobsCommand implements Command {
     return List.of(
         job.job().id(),
         JobText.state(job),
-        JobText.done(job),
+        JobText.percentDone(job),
         JobText.speed(job),
         JobText.remaining(job),
         session.time(job.job().createdMillis()),

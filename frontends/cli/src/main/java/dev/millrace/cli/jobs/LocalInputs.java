@@ -90,7 +90,7 @@ final class LocalInputs {
   }
 
   /// Returns the files in a folder that was added, or an empty list for any other argument.
-  List<LocalTree.Found.File> under(String argument) {
+  List<LocalTree.Found.File> filesIn(String argument) {
     return filesByArgument.getOrDefault(argument, List.of());
   }
 
@@ -106,7 +106,7 @@ final class LocalInputs {
   }
 
   /// The paths of the empty folders in a folder that was added, if they are inputs.
-  List<String> emptyUnder(String argument) {
+  List<String> emptyFoldersIn(String argument) {
     return emptyFoldersByArgument.getOrDefault(argument, List.of());
   }
 

@@ -26,11 +26,11 @@ import java.util.Set;
 /// instruction lacks. For those, the user is told what to type instead before any file is read.
 final class ProgramArguments {
   private final InstructionInfo program;
-  private final KnownOptions known;
+  private final KnownOptions knownOptions;
   private final List<String> words;
 
   /// The positional arguments that are still expected before the inputs.
-  private final List<Option> expected;
+  private final List<Option> expectedPositionals;
 
   private final boolean patternGiven;
   private final List<String> arguments = new ArrayList<>();
@@ -43,17 +43,18 @@ final class ProgramArguments {
 
   private ProgramArguments(List<String> words, InstructionInfo program) {
     this.program = program;
-    this.known = new KnownOptions(program);
+    this.knownOptions = new KnownOptions(program);
     this.words = words;
     this.patternGiven = givesPattern(words);
-    this.expected = patternGiven ? new ArrayList<>() : new ArrayList<>(positionalOptions(program));
+    this.expectedPositionals =
+        patternGiven ? new ArrayList<>() : new ArrayList<>(positionalOptions(program));
   }
 
   /// Sorts the words into arguments, inputs and options.
   ///
   /// @throws UsageException if the instruction doesn't support an option or its value
-  static RunArguments sort(List<String> words, InstructionInfo program) {
-    return new ProgramArguments(words, program).sort();
+  static RunArguments parse(List<String> words, InstructionInfo program) {
+    return new ProgramArguments(words, program).parse();
   }
 
   private static List<Option> positionalOptions(InstructionInfo program) {
@@ -80,8 +81,8 @@ final class ProgramArguments {
       String word = words.get(i);
       if (word.startsWith("-")
           && word.length() > 1
-          && known.read(word) instanceof Word.Options options) {
-        if (options.given().stream().anyMatch(known::givesPattern)) {
+          && knownOptions.read(word) instanceof Word.Options options) {
+        if (options.given().stream().anyMatch(knownOptions::givesPattern)) {
           return true;
         }
         i += options.valueFollows() ? 1 : 0;
@@ -90,7 +91,7 @@ final class ProgramArguments {
     return false;
   }
 
-  private RunArguments sort() {
+  private RunArguments parse() {
     while (next < words.size()) {
       String word = words.get(next++);
       if (afterDoubleHyphen || word.equals("-") || !word.startsWith("-")) {
@@ -110,7 +111,7 @@ final class ProgramArguments {
       List<String> rest = new ArrayList<>(inputs);
       sorted.output().ifPresent(output -> rest.addAll(List.of("-o", output)));
       throw UsageException.ofProgram(
-          known.lacking(firstUnsupportedOption.get(), arguments, rest, inputs.size() > 1));
+          knownOptions.lacking(firstUnsupportedOption.get(), arguments, rest, inputs.size() > 1));
     }
     return sorted;
   }
@@ -120,14 +121,14 @@ final class ProgramArguments {
   /// option, every `-o` before the inputs is the program's.
   private boolean belongsToProgram(String word) {
     return program.options().stream().anyMatch(option -> option.typed().contains(word))
-        && (patternGiven ? inputs.isEmpty() : !expected.isEmpty());
+        && (patternGiven ? inputs.isEmpty() : !expectedPositionals.isEmpty());
   }
 
   private void addWord(String word) {
     if (!afterDoubleHyphen) {
       (consumeAsArgument(word) ? arguments : inputs).add(word);
-    } else if (!expected.isEmpty() && expected.getFirst().usual().isEmpty()) {
-      expected.removeFirst();
+    } else if (!expectedPositionals.isEmpty() && expectedPositionals.getFirst().usual().isEmpty()) {
+      expectedPositionals.removeFirst();
       arguments.add("--");
       arguments.add(word);
     } else {
@@ -138,8 +139,8 @@ final class ProgramArguments {
   /// Consumes the word as the next expected positional argument, if possible. An optional argument
   /// is skipped if the word isn't one of its choices.
   private boolean consumeAsArgument(String word) {
-    while (!expected.isEmpty()) {
-      Option option = expected.removeFirst();
+    while (!expectedPositionals.isEmpty()) {
+      Option option = expectedPositionals.removeFirst();
       if (option.usual().isEmpty() || choices(option).contains(word)) {
         return true;
       }
@@ -149,7 +150,7 @@ final class ProgramArguments {
 
   private void addOption(String word) {
     arguments.add(word);
-    switch (known.read(word)) {
+    switch (knownOptions.read(word)) {
       case Word.Unknown unknown ->
           throw UsageException.ofProgram(
               "%s: option '%s': %s: use %s"
@@ -159,7 +160,7 @@ final class ProgramArguments {
         if (options.valueFollows()) {
           String value = value(word);
           arguments.add(value);
-          noteIfUnsupported(known.withValue(options.given().getLast(), value));
+          noteIfUnsupported(knownOptions.withValue(options.given().getLast(), value));
         }
       }
     }

@@ -59,7 +59,7 @@ final class QueryUploads {
       return sql;
     }
     var result = new StringBuilder(sql);
-    for (StoredName name : new QueryText(allSlashed).names()) {
+    for (StoredName name : new QueryText(allSlashed).fileNames()) {
       if (name.local()) {
         Pattern.compile("(['\"])" + Pattern.quote(name.text().replace("'", "''")) + "\\1")
             .matcher(allSlashed)
@@ -76,12 +76,12 @@ final class QueryUploads {
   static String throughDeltaTables(String sql, Session session) {
     var uploads = new QueryUploads(List.of(), Optional.empty(), session);
     String result = sql;
-    for (StoredName name : new QueryText(sql).names()) {
+    for (StoredName name : new QueryText(sql).fileNames()) {
       Optional<String> folder =
           name.local() && !name.keys().single() ? uploads.folderInTable(name) : Optional.empty();
       if (folder.isPresent()) {
         result =
-            QueryText.withLocalName(
+            QueryText.replaceLocalPath(
                 result, name.text(), folder.get() + name.text().substring(name.folder().length()));
       }
     }
@@ -91,13 +91,15 @@ final class QueryUploads {
   /// Returns a path to the name's folder that leads through the root of its Delta table. Returns
   /// empty if the name isn't in a table, or is already written that way.
   private Optional<String> folderInTable(StoredName name) {
-    Path folder = LocalInputs.realPath(session.path(expand(name.folder())));
+    Path folder = LocalInputs.realPath(session.path(expandHome(name.folder())));
     Path table = deltaTables.enclosingTable(folder).orElse(null);
     if (table == null) {
       return Optional.empty();
     }
     String inTable = withSlash(table.relativize(folder));
-    if (writtenTable(name.folder()).filter(root -> name.folder().equals(root + inTable)).isPresent()
+    if (tableRootInLabel(name.folder())
+            .filter(root -> name.folder().equals(root + inTable))
+            .isPresent()
         || checkLocalFiles(name).files().keySet().stream()
             .noneMatch(label -> label.endsWith(".parquet"))) {
       return Optional.empty();
@@ -114,9 +116,9 @@ final class QueryUploads {
   }
 
   /// Returns the nearest folder in a label that has a Delta log.
-  private Optional<String> writtenTable(String label) {
+  private Optional<String> tableRootInLabel(String label) {
     return DeltaNames.enclosingFolders(label).stream()
-        .filter(root -> Files.isDirectory(session.path(expand(root + DeltaNames.LOG))))
+        .filter(root -> Files.isDirectory(session.path(expandHome(root + DeltaNames.LOG))))
         .findFirst();
   }
 
@@ -131,7 +133,7 @@ final class QueryUploads {
             .filter(label -> label.endsWith(".parquet"))
             .map(KeyPaths::parent)
             .distinct()
-            .flatMap(folder -> writtenTable(folder).stream())
+            .flatMap(folder -> tableRootInLabel(folder).stream())
             .distinct()
             .map(root -> checkLocalFiles(root + DeltaNames.LOG, KeyFilter.ALL))
             .toList();
@@ -154,7 +156,7 @@ final class QueryUploads {
 
   private Checked checkLocalFiles(StoredName name) {
     String shown = Text.printable(name.text());
-    if (name.keys().single() && Files.isDirectory(session.path(expand(name.text())))) {
+    if (name.keys().single() && Files.isDirectory(session.path(expandHome(name.text())))) {
       throw MillraceException.invalid(
           "%1$s: it is a folder: use '%1$s/' to read the files in it".formatted(shown));
     }
@@ -177,13 +179,13 @@ final class QueryUploads {
   }
 
   private Checked checkLocalFiles(String written, KeyFilter filter) {
-    var files = new Checked(written, expand(written), new RunInputs(session, filter, false));
+    var files = new Checked(written, expandHome(written), new RunInputs(session, filter, false));
     files.inputs().check(List.of(files.path()), List.of(), false);
     return files;
   }
 
   /// Expands a leading `~/`, which the shell doesn't do inside a query.
-  private String expand(String written) {
+  private String expandHome(String written) {
     if (written.startsWith("~/")) {
       return session.variable("HOME").orElse("~") + written.substring(1);
     }

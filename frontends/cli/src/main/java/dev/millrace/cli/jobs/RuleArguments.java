@@ -89,13 +89,14 @@ final class RuleArguments {
       Optional<RuleDefinition> existing) {
     List<String> words = arguments.words();
     ObjectName input =
-        stored(
+        parseStoredFolder(
             words.size() > 2
                 ? words.get(2)
                 : existing.map(it -> name(it.bucket(), it.path())).orElseThrow());
     ObjectName output = outputFolder(arguments, existing);
     List<String> program = words.stream().skip(PROGRAM_INDEX).toList();
-    var executable = new ExecutableOptions(arguments.with(Set.of(RunArguments.EACH), Map.of()));
+    var executable =
+        new ExecutableOptions(arguments.withExtraOptions(Set.of(RunArguments.EACH), Map.of()));
     boolean keepsProgram = existing.isPresent() && program.isEmpty() && !executable.hasCommand();
     if (!keepsProgram && program.isEmpty() != executable.hasCommand()) {
       throw new UsageException(
@@ -117,13 +118,13 @@ final class RuleArguments {
         keepsProgram
             ? existingTemplate.isPresent()
             : !program.isEmpty() && program.getFirst().matches("analy[sz]e");
-    arguments.refuse(
+    arguments.rejectIfPresent(
         isAnalysis
             ? PROGRAM_ONLY_OPTIONS
             : ANALYSIS_ONLY_OPTIONS.stream().filter(it -> !(isQuery && it.equals(ANSWER))).toList(),
         "%s does not work with this program: remove the option");
     if (keepsProgram) {
-      arguments.refuse(
+      arguments.rejectIfPresent(
           PROGRAM_ONLY_OPTIONS,
           "%s is part of the rule's program: to change it, specify the input and the program again");
     } else if (isAnalysis && program.size() > 1) {
@@ -142,7 +143,7 @@ final class RuleArguments {
     if (!keepsProgram && !isAnalysis) {
       nextJob = Optional.of(job(program, executable, arguments, session));
     } else if (existingJob.isPresent() && arguments.flag(ANSWER)) {
-      Program query = answered((Program.Instruction) existingJob.get().program(), arguments);
+      Program query = withAnswers((Program.Instruction) existingJob.get().program(), arguments);
       nextJob = Optional.of(JobJson.withoutFiles(query, existingJob.get().options()));
     }
     return new RuleDefinition(
@@ -164,7 +165,7 @@ final class RuleArguments {
   }
 
   private static ObjectName outputFolder(Arguments arguments, Optional<RuleDefinition> existing) {
-    return stored(
+    return parseStoredFolder(
         arguments
             .value("-o")
             .or(() -> existing.map(it -> name(it.outputBucket(), it.outputFolder())))
@@ -208,7 +209,7 @@ final class RuleArguments {
     return arguments.flag("--" + option) || (existing && !arguments.flag("--no-" + option));
   }
 
-  private static ObjectName stored(String word) {
+  private static ObjectName parseStoredFolder(String word) {
     if (!word.startsWith(ObjectName.SCHEME)) {
       throw new UsageException(
           "'%s': a rule works on stored folders: use mr://BUCKET/PREFIX/"
@@ -229,7 +230,7 @@ final class RuleArguments {
     if (!words.getFirst().equals(Program.SQL)) {
       return JobJson.withoutFiles(
           new Program.Instruction(words.getFirst(), rest, settings),
-          executable.ofInstruction().with(priority));
+          executable.instructionOptions().with(priority));
     }
     // The query is the first word that is neither an option nor the value of one.
     int at = 0;
@@ -240,11 +241,11 @@ final class RuleArguments {
       rest.set(at, "--query=" + rest.get(at));
     }
     return JobJson.withoutFiles(
-        answered(new Program.Instruction(Program.SQL, rest, settings), arguments),
+        withAnswers(new Program.Instruction(Program.SQL, rest, settings), arguments),
         executable.options(Query.DEFAULT_LIMITS).with(priority));
   }
 
-  private static Program answered(Program.Instruction query, Arguments arguments) {
+  private static Program withAnswers(Program.Instruction query, Arguments arguments) {
     List<String> words = new ArrayList<>(query.arguments());
     arguments.values(ANSWER).forEach(answer -> words.add(ANSWER + "=" + answer));
     return new Program.Instruction(query.name(), words, query.settings());

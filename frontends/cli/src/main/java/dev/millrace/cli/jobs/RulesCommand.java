@@ -169,8 +169,8 @@ public final class RulesCommand implements Command {
         : session.call(RuleOperations.LIST_RULES, new RuleFilter(Optional.empty())).rules();
   }
 
-  private static void reportChange(String verb, RuleStatus answer, Session session) {
-    RuleStatus rule = answer;
+  private static void reportChange(String verb, RuleStatus response, Session session) {
+    RuleStatus rule = response;
     if (!session.millrace().remote() && rule.state() == RuleState.WORKING) {
       var _ = awaitIdle(Optional.empty(), session, false);
       rule = list(Optional.of(rule.name()), session).getFirst();
@@ -274,7 +274,10 @@ public final class RulesCommand implements Command {
       return;
     }
     print(List.of(details.rule()), session);
-    details.definition().options().ifPresent(it -> session.line("options:" + words(it)));
+    details
+        .definition()
+        .options()
+        .ifPresent(it -> session.line("options:" + asCommandLineOptions(it)));
     details.jobs().forEach(job -> session.line("running: job " + job));
     for (var file : details.incomplete()) {
       session.line(Printable.of("waiting: " + file.key() + ": " + file.reason()));
@@ -294,7 +297,7 @@ public final class RulesCommand implements Command {
     }
   }
 
-  private static String words(RuleOptions options) {
+  private static String asCommandLineOptions(RuleOptions options) {
     return (options.eachVersion() ? " --each-version" : "")
         + (options.quietSeconds() > 0 ? " --quiet-time " + options.quietSeconds() + "s" : "")
         + (options.prune() ? " --prune" : "")

@@ -39,14 +39,14 @@ import java.util.stream.Stream;
 
 /// Runs a program over local or stored files, and delivers its result.
 public final class RunCommand implements Command {
-  private final Supplier<String> ownPage;
+  private final Supplier<String> runHelpPage;
 
   /// Creates the command. It handles `--help` itself, because the user may be asking about a
   /// program.
   ///
-  /// @param ownPage builds the help page of `run`
-  public RunCommand(Supplier<String> ownPage) {
-    this.ownPage = ownPage;
+  /// @param runHelpPage builds the help page of `run`
+  public RunCommand(Supplier<String> runHelpPage) {
+    this.runHelpPage = runHelpPage;
   }
 
   @Override
@@ -99,7 +99,7 @@ public final class RunCommand implements Command {
           new RunRequest(
               arguments,
               session.terminal().paths().expand(arguments.words()),
-              executable.files(),
+              executable.collectsFiles(),
               List.of(),
               SelectionOptions.filter(arguments),
               false);
@@ -109,7 +109,7 @@ public final class RunCommand implements Command {
       return;
     }
     executable.refuseWithoutCommand(List.of());
-    arguments.refuse(
+    arguments.rejectIfPresent(
         List.of(ExecutableOptions.ROWS), "option '%s' works only with --exec: add a command");
     List<String> words = arguments.words();
     if (words.isEmpty()) {
@@ -118,31 +118,31 @@ public final class RunCommand implements Command {
     }
     Jobs jobs = session.jobs();
     InstructionInfo instruction = jobs.instruction(words.getFirst());
-    RunArguments sorted = ProgramArguments.sort(words.subList(1, words.size()), instruction);
-    if (sorted.inputs().isEmpty()) {
+    RunArguments separated = ProgramArguments.parse(words.subList(1, words.size()), instruction);
+    if (separated.inputs().isEmpty()) {
       throw noInput("; see 'millrace run " + instruction.name() + " --help'");
     }
-    Arguments all = arguments.with(sorted.flags(), sorted.values());
+    Arguments all = arguments.withExtraOptions(separated.flags(), separated.values());
     var request =
         new RunRequest(
             all,
-            session.terminal().paths().expand(sorted.inputs()),
+            session.terminal().paths().expand(separated.inputs()),
             instruction.files(),
             ProgramArguments.optionalChoices(instruction),
             SelectionOptions.filter(all),
             instruction.name().equals("archive"));
-    sorted.arguments().forEach(argument -> Syntax.requireText("argument", argument));
+    separated.arguments().forEach(argument -> Syntax.requireValidUtf8("argument", argument));
     var program =
         new Program.Instruction(
             instruction.name(),
-            programArguments(sorted.arguments(), request),
+            programArguments(separated.arguments(), request),
             ExecutableOptions.commonSettings(all).withEach(request.each()));
-    JobOptions options = withScheduling(new ExecutableOptions(all).ofInstruction(), all);
+    JobOptions options = withScheduling(new ExecutableOptions(all).instructionOptions(), all);
     run(request, () -> program, options, session);
-    remarkOnFormat(program, request, session);
+    warnIfNameSuggestsGzip(program, request, session);
   }
 
-  private static void remarkOnFormat(
+  private static void warnIfNameSuggestsGzip(
       Program.Instruction program, RunRequest request, Session session) {
     if (program.name().equals("compress")
         && !request.each()
@@ -173,7 +173,7 @@ public final class RunCommand implements Command {
     List<String> words = arguments.words();
     Optional<String> page = Optional.empty();
     if (arguments.flag("--help")) {
-      page = Optional.of(ownPage.get());
+      page = Optional.of(runHelpPage.get());
     } else if (arguments.value(ExecutableOptions.EXEC).isEmpty() && !words.isEmpty()) {
       int end = words.contains("--") ? words.indexOf("--") : words.size();
       if (words.subList(1, Math.max(1, end)).contains("--help")) {
@@ -244,7 +244,7 @@ public final class RunCommand implements Command {
             ? EachOutputs.localFolder(runRequest.output(), session)
             : Optional.empty();
     if (localFolder.isEmpty() && (runRequest.files() || runRequest.each())) {
-      RunOutput.folder(runRequest.output());
+      RunOutput.requireStoredFolder(runRequest.output());
     }
     check(runRequest, session);
     NoClobber.check(runRequest.options(), runRequest.output(), runRequest.each(), session);
@@ -252,8 +252,8 @@ public final class RunCommand implements Command {
     inputs.check(
         runRequest.inputs(), runRequest.choices(), runRequest.archives() && !runRequest.each());
     Optional<RowsFile> rows = runRequest.rows().map(word -> RowsFile.read(word, session));
-    rows.ifPresent(
-        all -> inputs.checkRows(runRequest.rows().orElseThrow(), ParameterRows.labels(all.rows())));
+    rows.ifPresent(all ->
+        inputs.recordRows(runRequest.rows().orElseThrow(), ParameterRows.labels(all.rows())));
     Optional<Program> earlyProgram =
         localFolder.map(_ -> program.get()); // Needed to name the outputs.
     try (RunOutput sink =
@@ -277,8 +277,8 @@ public final class RunCommand implements Command {
               ready,
               inputs.refs(),
               inputs.labels(),
-              sink.published().map(ObjectName::bucket),
-              sink.published().map(ObjectName::key),
+              sink.storeDestination().map(ObjectName::bucket),
+              sink.storeDestination().map(ObjectName::key),
               NoClobber.apply(runRequest.options(), options),
               runRequest.has("--fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED,
               inputs.prefixes(),
@@ -336,7 +336,7 @@ public final class RunCommand implements Command {
     if (request.has(RunArguments.DETACH)) {
       request
           .options()
-          .refuse(
+          .rejectIfPresent(
               List.of("--logs"),
               "%s can't be combined with --detach: use 'millrace logs --follow ID'");
       checkDetached(output, session);

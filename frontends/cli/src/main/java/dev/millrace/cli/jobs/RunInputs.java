@@ -124,7 +124,7 @@ public final class RunInputs {
         continue;
       }
       if (java.nio.file.Files.isDirectory(session.path(argument))) {
-        Syntax.requireText("folder", argument);
+        Syntax.requireValidUtf8("folder", argument);
         local.addFolder(argument, buildsArchive);
         continue;
       }
@@ -140,7 +140,7 @@ public final class RunInputs {
   }
 
   /// Records the table given with `--rows`, and the labels of its rows.
-  void checkRows(String argument, List<String> rowLabels) {
+  void recordRows(String argument, List<String> rowLabels) {
     rows.addAll(rowLabels);
     if (isLocal(argument)) {
       local.addFile(session.path(argument));
@@ -172,7 +172,7 @@ public final class RunInputs {
                 all.add(EachNames.label(selection.prefix(), item.name()), head + item.name());
               }
             });
-      } else if (local.under(argument).isEmpty()) {
+      } else if (local.filesIn(argument).isEmpty()) {
         all.add(
             label(argument),
             isLocal(argument)
@@ -181,7 +181,7 @@ public final class RunInputs {
       } else {
         KeySelection folder = local.selection(argument);
         all.addSelection("", folder);
-        local.under(argument).forEach(file -> all.add(file.key(), folder.name() + file.key()));
+        local.filesIn(argument).forEach(file -> all.add(file.key(), folder.name() + file.key()));
       }
     }
     return all;
@@ -189,7 +189,7 @@ public final class RunInputs {
 
   /// The files that were found in a checked local folder, by their paths below it.
   Map<String, Path> filesUnder(String argument) {
-    return local.under(argument).stream()
+    return local.filesIn(argument).stream()
         .collect(Collectors.toMap(LocalTree.Found.File::key, found -> found.file().path()));
   }
 
@@ -214,13 +214,13 @@ public final class RunInputs {
     }
     Set<String> known = new HashSet<>(labels);
     for (String argument : checkedArguments.stream().filter(RunInputs::isLocal).toList()) {
-      boolean single = local.under(argument).isEmpty();
+      boolean single = local.filesIn(argument).isEmpty();
       String folder = single ? CompanionRule.folderOf(argument) : argument + "/";
-      Stream<String> named =
+      Stream<String> inputLabels =
           single
               ? Stream.of(label(argument))
-              : local.under(argument).stream().map(LocalTree.Found.File::key);
-      for (String label : named.flatMap(it -> companions.of(it).stream()).toList()) {
+              : local.filesIn(argument).stream().map(LocalTree.Found.File::key);
+      for (String label : inputLabels.flatMap(it -> companions.of(it).stream()).toList()) {
         if (SpecialFiles.isFile(session.path(folder + label)) && known.add(label)) {
           addInput(store(folder + label), label);
         }
@@ -240,7 +240,7 @@ public final class RunInputs {
             + ": neither a file nor one of "
             + String.join(", ", choices)
             + ": "
-            + SpellingSuggestion.of(argument, choices)
+            + SpellingSuggestion.closest(argument, choices)
                 .map(near -> "did you mean '" + near + "'?")
                 .orElse("check the name"),
         cause);
@@ -251,7 +251,7 @@ public final class RunInputs {
   }
 
   private LocalFile requireReadableFile(String argument) {
-    if (RawText.isIn(argument)) {
+    if (RawText.hasInvalidUtf8(argument)) {
       throw MillraceException.invalid(
           "%s: its name is not valid UTF-8, so it can't be recorded as an input: rename it, or pipe it to standard input with '-'"
               .formatted(argument));
@@ -293,7 +293,7 @@ public final class RunInputs {
       return;
     }
     try (Progress progress = session.progress("store", false)) {
-      if (local.under(argument).isEmpty()) {
+      if (local.filesIn(argument).isEmpty()) {
         ObjectInfo stored =
             argument.equals("-") ? storeInput(progress) : storeFile(argument, progress);
         addInput(stored.ref(), label(argument));
@@ -304,7 +304,7 @@ public final class RunInputs {
   }
 
   private void addFolder(String argument, Progress progress) {
-    List<LocalTree.Found.File> found = local.under(argument);
+    List<LocalTree.Found.File> found = local.filesIn(argument);
     Map<String, ObjectRef> stored = new ConcurrentHashMap<>();
     long total = found.stream().mapToLong(one -> one.file().sizeBytes()).sum();
     long started = 0;
@@ -312,17 +312,17 @@ public final class RunInputs {
       for (LocalTree.Found.File one : found) {
         parallel.start(
             one.file().sizeBytes(), () -> stored.put(one.key(), store(one.file(), _ -> {}).ref()));
-        progress.at(started, total, "");
+        progress.update(started, total, "");
         started += one.file().sizeBytes();
       }
       parallel.finish();
     }
     String head = useRelativeLabels ? "" : argument.endsWith("/") ? argument : argument + "/";
     found.forEach(one -> addInput(Objects.requireNonNull(stored.get(one.key())), head + one.key()));
-    if (!local.emptyUnder(argument).isEmpty()) {
+    if (!local.emptyFoldersIn(argument).isEmpty()) {
       var marker = Files.PutRequest.of(BucketName.INPUTS, new ObjectKey("folder-" + nonce()));
       ObjectRef empty = files.put(marker, InputStream.nullInputStream()).ref();
-      local.emptyUnder(argument).forEach(path -> addInput(empty, head + path));
+      local.emptyFoldersIn(argument).forEach(path -> addInput(empty, head + path));
     }
   }
 
@@ -351,17 +351,17 @@ public final class RunInputs {
 
   private ObjectInfo storeInput(Progress progress) {
     return new Uploads(session, false)
-        .stream(
+        .uploadStream(
             session.terminal().in(),
             BucketName.INPUTS,
             new ObjectKey("stdin-" + nonce()),
-            bytes -> progress.at(bytes, -1, ""));
+            bytes -> progress.update(bytes, -1, ""));
   }
 
   private ObjectInfo storeFile(String argument, Progress progress) {
     LocalFile file = requireReadableFile(argument);
     long total = file.expectedBytes().orElse(-1L);
-    return store(file, bytes -> progress.at(bytes, total, ""));
+    return store(file, bytes -> progress.update(bytes, total, ""));
   }
 
   private ObjectInfo store(LocalFile file, LongConsumer sent) {
@@ -370,7 +370,7 @@ public final class RunInputs {
     if (known != null && known.sizeBytes() == file.sizeBytes() && !files.isLost(known.ref())) {
       return known;
     }
-    return new Uploads(session, false).fileOrFail(file, BucketName.INPUTS, key, sent);
+    return new Uploads(session, false).uploadFileOrFail(file, BucketName.INPUTS, key, sent);
   }
 
   private Optional<ObjectInfo> findUploaded(ObjectKey key) {

@@ -15,8 +15,8 @@ final class RunNotices {
   /// Prints the notices for a job that has just been submitted, such as the reuse of an earlier
   /// result.
   ///
-  /// @param asked the program as it was submitted
-  static void atStart(Program asked, JobInfo job, Session session) {
+  /// @param submittedProgram the program as it was submitted
+  static void printAtStart(Program submittedProgram, JobInfo job, Session session) {
     job.reusedFrom()
         .ifPresent(from ->
             session.printNotice(
@@ -27,7 +27,7 @@ final class RunNotices {
             session.printNotice(
                 "reused the results of job %s for unchanged inputs: use --fresh to recompute them"
                     .formatted(from)));
-    if (splitsAutomatically(asked) && !splitsAutomatically(job.spec().program())) {
+    if (splitsAutomatically(submittedProgram) && !splitsAutomatically(job.spec().program())) {
       session.printNotice(
           "all inputs are split at line breaks until you run 'millrace upgrade finish': add --split whole if your data isn't line-based");
     }

@@ -29,13 +29,13 @@ interface RunOutput extends AutoCloseable {
 
   /// Returns the key or folder under which the job itself publishes its result, or empty if this
   /// command receives the result.
-  default Optional<ObjectName> published() {
+  default Optional<ObjectName> storeDestination() {
     return Optional.empty();
   }
 
   /// Returns the stored folder for a result that consists of files, or throws a usage error if `-o`
   /// isn't one.
-  static ObjectName folder(Optional<String> outputOption) {
+  static ObjectName requireStoredFolder(Optional<String> outputOption) {
     if (outputOption.isPresent() && outputOption.get().startsWith(ObjectName.SCHEME)) {
       ObjectName name = ObjectName.parse(outputOption.get());
       if (name.folder() && name.path().length() > 1) {
@@ -55,7 +55,7 @@ interface RunOutput extends AutoCloseable {
   /// @param resultIsFiles whether the result is a set of files
   static RunOutput open(Optional<String> outputOption, boolean resultIsFiles, Session session) {
     if (resultIsFiles) {
-      return new Published(folder(outputOption));
+      return new Published(requireStoredFolder(outputOption));
     }
     if (outputOption.isEmpty() || outputOption.get().equals("-")) {
       return new Standard(
@@ -114,7 +114,7 @@ interface RunOutput extends AutoCloseable {
     private static final Duration POLL = Duration.ofSeconds(5);
 
     @Override
-    public Optional<ObjectName> published() {
+    public Optional<ObjectName> storeDestination() {
       return Optional.of(name);
     }
 

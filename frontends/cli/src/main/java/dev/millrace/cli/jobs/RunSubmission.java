@@ -54,7 +54,7 @@ final class RunSubmission {
       if (e.code() != ErrorCode.TOO_LARGE || !request.program().settings().each()) {
         throw e;
       }
-      List<JobRequest> batches = EachBatches.of(request, session.files());
+      List<JobRequest> batches = EachBatches.split(request, session.files());
       if (batches.size() == 1) {
         throw e;
       }
@@ -77,7 +77,7 @@ final class RunSubmission {
         "there are too many inputs for one job, so they were divided among "
             + batches.size()
             + " jobs");
-    RunOutput stored = new RunOutput.Published(sink.published().orElseThrow());
+    RunOutput stored = new RunOutput.Published(sink.storeDestination().orElseThrow());
     List<JobProgress> succeeded = new ArrayList<>();
     for (int i = 0; i < batches.size(); i++) {
       JobRequest batch = batches.get(i);
@@ -110,12 +110,12 @@ final class RunSubmission {
 
   /// Removes the outputs of deleted inputs after a batched run. Only the complete request shows
   /// which inputs are gone, and it fits into one job once its outputs are up to date.
-  private void prune(JobRequest whole, RunOutput sink) {
+  private void prune(JobRequest completeRequest, RunOutput sink) {
     if (detach) {
       session.printNotice(
           "--prune hasn't removed anything yet: run the command again after these jobs finish");
     } else if (!(sink instanceof EachOutputs)) {
-      JobRequest rest = whole.with(whole.program(), JobRequest.Reuse.ALLOWED);
+      JobRequest rest = completeRequest.with(completeRequest.program(), JobRequest.Reuse.ALLOWED);
       awaitUnlessDetached(rest, submit(rest), sink);
     }
   }
@@ -124,7 +124,7 @@ final class RunSubmission {
     session.stop().check();
     JobProgress submitted = jobs.submit(request);
     rows.ifPresent(table -> table.recordSource(submitted.job().id(), session));
-    RunNotices.atStart(request.program(), submitted.job(), session);
+    RunNotices.printAtStart(request.program(), submitted.job(), session);
     RunNotices.warnIfCompressJoinsInputs(request, submitted.job(), session);
     RunNotices.printNewNotes(submitted, List.of(), session);
     return submitted;
@@ -166,7 +166,7 @@ final class RunSubmission {
     return session
         .terminal()
         .interrupts()
-        .insteadOfNext(
+        .interceptNextCtrlC(
             () -> session.printAboveProgress("cancel job " + id + "? Press Ctrl-C again"));
   }
 
@@ -182,7 +182,7 @@ final class RunSubmission {
           sink instanceof RunOutput.Standard(OutputStream out)
                   && session.interactive()
                   && session.terminal().context().outIsTerminal().getAsBoolean()
-              ? new RunOutput.Standard(progress.endingBefore(out))
+              ? new RunOutput.Standard(progress.closeBeforeWritesTo(out))
               : sink;
       try (JobWatch _ = new JobWatch(id, progress, session);
           LogEcho _ = showLogs ? new LogEcho(id, session) : null) {

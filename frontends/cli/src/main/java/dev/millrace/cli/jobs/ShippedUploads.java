@@ -57,7 +57,7 @@ final class ShippedUploads {
           name(path),
           FileDigest.hex("SHA-256", file, session.stop()),
           file.expectedBytes().orElse(-1L),
-          (key, progress) -> uploads().fileOrFail(file, BucketName.PROGRAMS, key, progress));
+          (key, progress) -> uploads().uploadFileOrFail(file, BucketName.PROGRAMS, key, progress));
     }
     try (var archive = EncryptedTempFile.create(EncryptedTempFile.systemFolder())) {
       MessageDigest digest = Digests.sha256();
@@ -66,7 +66,8 @@ final class ShippedUploads {
           name(path.toAbsolutePath().normalize()) + "/",
           Text.hex(digest.digest()),
           archive.sizeBytes(),
-          (key, progress) -> uploads().stream(archive.input(), BucketName.PROGRAMS, key, progress));
+          (key, progress) ->
+              uploads().uploadStream(archive.input(), BucketName.PROGRAMS, key, progress));
     } catch (IOException e) {
       throw LocalErrors.reading(path, e);
     }
@@ -77,7 +78,7 @@ final class ShippedUploads {
   private void pack(String word, OutputStream archive) throws IOException {
     LocalInputs folder = new LocalInputs(session, KeyFilter.ALL);
     folder.addFolder(word, false);
-    List<LocalTree.Found.File> files = folder.under(word);
+    List<LocalTree.Found.File> files = folder.filesIn(word);
     if (files.size() > Shipped.FOLDER_FILES
         || files.stream().mapToLong(one -> one.file().sizeBytes()).sum() > Shipped.FOLDER_BYTES) {
       throw new MillraceException(
@@ -116,13 +117,13 @@ final class ShippedUploads {
 
   private ObjectInfo uploadIfMissing(ObjectKey key, long sizeBytes, Upload upload) {
     ObjectRef name = ObjectRef.current(BucketName.PROGRAMS, key);
-    Optional<ObjectInfo> known =
+    Optional<ObjectInfo> existing =
         Failures.emptyOn(ErrorCode.NO_SUCH_KEY, () -> session.files().stat(name));
-    if (known.isPresent() && !session.files().isLost(known.get().ref())) {
-      return known.get();
+    if (existing.isPresent() && !session.files().isLost(existing.get().ref())) {
+      return existing.get();
     }
     try (Progress progress = session.progress("ship", false)) {
-      return upload.to(key, bytes -> progress.at(bytes, sizeBytes, ""));
+      return upload.to(key, bytes -> progress.update(bytes, sizeBytes, ""));
     }
   }
 

@@ -95,7 +95,7 @@ public final class SqlCommand implements Command {
     JobOptions options = new ExecutableOptions(arguments).options(Query.DEFAULT_LIMITS);
     var uploads =
         new QueryUploads(
-            query.text().names(),
+            query.text().fileNames(),
             output.filter(name -> !name.startsWith(StoredName.SCHEME)).map(session::path),
             session);
     var table = new ByteArrayOutputStream();
@@ -106,7 +106,7 @@ public final class SqlCommand implements Command {
       JobRequest request =
           query.request(
               uploads.upload(),
-              sink.published().map(name -> name.ref(Optional.empty())),
+              sink.storeDestination().map(name -> name.ref(Optional.empty())),
               NoClobber.apply(arguments, options),
               arguments.flag("--fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED);
       new RunSubmission(
@@ -134,26 +134,26 @@ public final class SqlCommand implements Command {
 
   private static ResultFormat format(
       Arguments arguments, Optional<String> output, Session session) {
-    Optional<ResultFormat> named = output.flatMap(ResultFormat::ofFile);
+    Optional<ResultFormat> impliedFormat = output.flatMap(ResultFormat::ofFile);
     if (output.isEmpty() && session.json()) {
-      named = Optional.of(ResultFormat.JSON);
+      impliedFormat = Optional.of(ResultFormat.JSON);
     }
     if (arguments.flag("--csv")) {
-      if (named.isPresent() && named.get() != ResultFormat.CSV) {
+      if (impliedFormat.isPresent() && impliedFormat.get() != ResultFormat.CSV) {
         throw new UsageException(
             "--csv: it conflicts with the output format "
-                + named.get().word()
+                + impliedFormat.get().word()
                 + ": use only one of them");
       }
       return ResultFormat.CSV;
     }
-    if (output.isPresent() && named.isEmpty()) {
+    if (output.isPresent() && impliedFormat.isEmpty()) {
       throw ValueParser.invalidValue(
           "-o",
           output.get(),
           "unknown output format: end the name with .parquet, .csv, .tsv, .json or .jsonl");
     }
-    return named.orElse(ResultFormat.TABLE);
+    return impliedFormat.orElse(ResultFormat.TABLE);
   }
 
   private static String readQuery(Arguments arguments, Session session) {
@@ -163,7 +163,7 @@ public final class SqlCommand implements Command {
           "expected exactly one query: put it in quotes, or read it from a file with --file");
     }
     if (file.isEmpty()) {
-      Syntax.requireText("query", arguments.word(0));
+      Syntax.requireValidUtf8("query", arguments.word(0));
       return arguments.word(0);
     }
     Path path = session.path(file.get());

@@ -32,7 +32,7 @@ final class UploadedInputKey {
   }
 
   /// Returns the local path in a copy's key, or the ID if the key has no path.
-  static String name(ObjectKey copy) {
+  static String localPathOf(ObjectKey copy) {
     String key = copy.value();
     return key.substring(Math.max(0, key.indexOf('/')));
   }

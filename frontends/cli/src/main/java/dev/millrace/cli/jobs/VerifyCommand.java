@@ -60,9 +60,9 @@ public final class VerifyCommand implements Command {
           "--replace: only the current version can be replaced: omit --version");
     }
     JobResultFile resultFile = JobResultFile.find(arguments, session);
-    Explanation from = resultFile.explain(session, 0);
-    Optional<Provenance> recorded = from.computed().provenance();
-    Optional<String> file = pathInResult(resultFile, from.job());
+    Explanation explanation = resultFile.explain(session, 0);
+    Optional<Provenance> recorded = explanation.computed().provenance();
+    Optional<String> file = pathInResult(resultFile, explanation.job());
     Files files = session.files();
     JobInfo rerun = runAgain(resultFile, session);
     String storedSha256;
@@ -70,9 +70,10 @@ public final class VerifyCommand implements Command {
     int replaced;
     try {
       storedSha256 = sha256(files, resultFile.version().ref(), session);
-      ObjectRef made = rerunOutput(rerun, file);
-      rerunSha256 = Failures.emptyOn(ErrorCode.NO_SUCH_KEY, () -> sha256(files, made, session));
-      replaced = replace ? replace(resultFile, from.job(), rerun, files) : 0;
+      ObjectRef rerunResult = rerunOutput(rerun, file);
+      rerunSha256 =
+          Failures.emptyOn(ErrorCode.NO_SUCH_KEY, () -> sha256(files, rerunResult, session));
+      replaced = replace ? replace(resultFile, explanation.job(), rerun, files) : 0;
     } finally {
       remove(rerun, files);
     }
@@ -128,9 +129,9 @@ public final class VerifyCommand implements Command {
   }
 
   private static boolean replace(ObjectRef source, ObjectRef target, JobId job, Files files) {
-    Optional<ObjectInfo> present =
+    Optional<ObjectInfo> current =
         Failures.emptyOn(ErrorCode.NO_SUCH_KEY, () -> files.stat(target));
-    if (!present.flatMap(ObjectInfo::producer).equals(Optional.of(job))) {
+    if (!current.flatMap(ObjectInfo::producer).equals(Optional.of(job))) {
       return false;
     }
     files.copy(source, target.bucket(), target.key());

@@ -25,11 +25,11 @@ public final class VolunteerOptions {
 
   public static VolunteerUse of(Arguments arguments) {
     if (!arguments.flag(VOLUNTEERS)) {
-      arguments.refuse(
+      arguments.rejectIfPresent(
           List.of(VERIFY), "%s only applies to tasks run by volunteers: add --volunteers");
       return VolunteerUse.NONE;
     }
-    boolean sample = arguments.either(VERIFY, "sample", "all").orElse(true);
+    boolean sample = arguments.binaryChoice(VERIFY, "sample", "all").orElse(true);
     return sample ? VolunteerUse.SAMPLE : VolunteerUse.ALL;
   }
 }

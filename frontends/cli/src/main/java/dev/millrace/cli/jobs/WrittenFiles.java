@@ -103,7 +103,8 @@ final class WrittenFiles {
   }
 
   void add(Written file) {
-    if (KeyFolder.isPath(file.path()) && LocalNames.forbidden(folder, file.path()).isEmpty()) {
+    if (KeyFolder.isValidRelativePath(file.path())
+        && LocalNames.forbiddenReason(folder, file.path()).isEmpty()) {
       files.put(file.path(), file);
     }
   }

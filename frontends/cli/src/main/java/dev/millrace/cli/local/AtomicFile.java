@@ -66,10 +66,10 @@ public final class AtomicFile implements AutoCloseable {
         return new AtomicFile(
             requestedPath, null, SpecialFiles.append(requestedPath), FileAttributes.NONE);
       }
-      DataFolderGuard.require(requestedPath);
-      DataFolderGuard.requireName(requestedPath);
+      DataFolderGuard.requireOutside(requestedPath);
+      DataFolderGuard.requireParentOutside(requestedPath);
       Path target = Files.exists(requestedPath) ? requestedPath.toRealPath() : requestedPath;
-      PartFiles.clean(PartFiles.folder(target));
+      PartFiles.deleteStale(PartFiles.parentFolder(target));
       return create(requestedPath, target, attributes);
     } catch (IOException e) {
       throw writeFailure(requestedPath, e);
@@ -119,12 +119,12 @@ public final class AtomicFile implements AutoCloseable {
       throws IOException {
     // The stored mode is applied on commit. Until then, only the owner may read the file.
     boolean hasMode = attributes.mode().isPresent() && !Platform.of(target).isWindows();
-    PartFiles.Part part = PartFiles.make(PartFiles.folder(target), hasMode);
+    PartFiles.Part part = PartFiles.create(PartFiles.parentFolder(target), hasMode);
     Path temporary = part.path();
     AtomicFile file = new AtomicFile(target, temporary, part.channel(), attributes);
     try {
       if (!hasMode && SpecialFiles.isFile(target, LinkOption.NOFOLLOW_LINKS)) {
-        FileModes.copy(target, temporary);
+        FileModes.copyPermissions(target, temporary);
       }
     } catch (UnsupportedOperationException e) {
       // The file system has no permissions.
@@ -136,19 +136,19 @@ public final class AtomicFile implements AutoCloseable {
   }
 
   private static MillraceException writeFailure(Path requestedPath, IOException cause) {
-    MillraceException named = LocalErrors.writing(requestedPath, cause);
-    if (named.code() == ErrorCode.NO_SUCH_FILE) {
+    MillraceException failure = LocalErrors.writing(requestedPath, cause);
+    if (failure.code() == ErrorCode.NO_SUCH_FILE) {
       return new MillraceException(
           ErrorCode.NO_SUCH_FILE,
           PathNames.shown(requestedPath) + ": its folder does not exist: create it first",
           cause);
     }
-    return named;
+    return failure;
   }
 
   /// An unused name in the folder of `target`.
-  static Path temporary(Path target) {
-    return PartFiles.folder(target).resolve(PartFiles.name());
+  static Path unusedTemporaryPath(Path target) {
+    return PartFiles.parentFolder(target).resolve(PartFiles.newName());
   }
 
   public OutputStream stream() {
@@ -163,7 +163,7 @@ public final class AtomicFile implements AutoCloseable {
 
   /// Notes that another process has written `count` more bytes.
   public void writtenElsewhere(long count) throws IOException {
-    sync.written(count);
+    sync.recordWritten(count);
   }
 
   /// Makes the file visible under its name.
@@ -225,12 +225,12 @@ public final class AtomicFile implements AutoCloseable {
       // The file is deleted anyway, and the first failure is the one to report.
     }
     if (temporary != null) {
-      remove(temporary);
+      deleteQuietly(temporary);
     }
   }
 
   /// Deletes a temporary file, if possible.
-  static void remove(Path temporary) {
+  static void deleteQuietly(Path temporary) {
     try {
       Files.deleteIfExists(temporary);
     } catch (IOException e) {

@@ -35,11 +35,11 @@ final class BackgroundSyncWriter extends BlockOutput {
   @Override
   public void write(byte[] source, int offset, int length) throws IOException {
     stream.write(source, offset, length);
-    written(length);
+    recordWritten(length);
   }
 
   /// Notes that `count` more bytes were written, by this process or another one.
-  void written(long count) throws IOException {
+  void recordWritten(long count) throws IOException {
     unsyncedBytes += count;
     if (canSync
         && unsyncedBytes >= SYNC_INTERVAL_BYTES

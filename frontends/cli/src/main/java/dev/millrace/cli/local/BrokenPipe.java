@@ -21,7 +21,7 @@ public final class BrokenPipe extends IOException {
   }
 
   /// Whether a failure was caused by a closed pipe.
-  public static boolean is(MillraceException failure) {
+  public static boolean isCauseOf(MillraceException failure) {
     return failure.getCause() instanceof BrokenPipe;
   }
 }

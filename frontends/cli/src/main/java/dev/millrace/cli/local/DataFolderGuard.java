@@ -14,9 +14,9 @@ public final class DataFolderGuard {
   /// Checks a path, following symbolic links.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
-  public static void require(Path path) {
+  public static void requireOutside(Path path) {
     if (!SpecialFiles.isDescriptor(path)) {
-      require(path, new DataFolders().findEnclosing(path));
+      requireOutside(path, new DataFolders().findEnclosing(path));
     }
   }
 
@@ -24,11 +24,11 @@ public final class DataFolderGuard {
   /// rather than followed.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
-  public static void requireName(Path path) {
-    require(path, new DataFolders().findEnclosing(PartFiles.folder(path)));
+  public static void requireParentOutside(Path path) {
+    requireOutside(path, new DataFolders().findEnclosing(PartFiles.parentFolder(path)));
   }
 
-  static void require(Path path, Optional<DataFolders.Found> enclosingDataFolder) {
+  static void requireOutside(Path path, Optional<DataFolders.Found> enclosingDataFolder) {
     if (enclosingDataFolder.isPresent()) {
       throw MillraceException.invalid(
           "%s: skipped, because it belongs to %s: use a place outside that folder"

@@ -12,16 +12,16 @@ import java.util.Map;
 /// is the volume's serial number. An instance caches its results, so use it only briefly. Not
 /// thread-safe.
 public final class Drives {
-  private final Map<Path, String> known = new HashMap<>();
+  private final Map<Path, String> cache = new HashMap<>();
 
   /// The drive of a folder or, if the folder doesn't exist, of the nearest one above it. Returns an
   /// empty string if the system can't tell.
-  public String of(Path folder) {
-    String drive = known.get(folder);
+  public String driveOf(Path folder) {
+    String drive = cache.get(folder);
     if (drive == null) {
       Path parent = folder.toAbsolutePath().getParent();
-      drive = parent == null || Files.isDirectory(folder) ? read(folder).intern() : of(parent);
-      known.put(folder, drive);
+      drive = parent == null || Files.isDirectory(folder) ? read(folder).intern() : driveOf(parent);
+      cache.put(folder, drive);
     }
     return drive;
   }

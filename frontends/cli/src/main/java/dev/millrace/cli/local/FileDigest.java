@@ -33,7 +33,7 @@ public final class FileDigest {
   }
 
   private static String hex(String algorithm, LocalFile file, StopSignal stop, Runnable progress) {
-    MessageDigest digest = Digests.named(algorithm);
+    MessageDigest digest = Digests.forAlgorithm(algorithm);
     byte[] buffer = new byte[BUFFER_BYTES];
     WatchedInput input = file.open(stop);
     try (input) {

@@ -34,7 +34,7 @@ final class FileModes {
 
   /// Gives a file the permissions of the one that it will replace, so that a private file stays
   /// private.
-  static void copy(Path from, Path to) throws IOException {
+  static void copyPermissions(Path from, Path to) throws IOException {
     if (!Platform.of(from).isWindows()) {
       Files.setPosixFilePermissions(to, Files.getPosixFilePermissions(from));
       return;

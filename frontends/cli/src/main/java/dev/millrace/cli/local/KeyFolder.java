@@ -31,7 +31,7 @@ public final class KeyFolder {
 
   /// Creates the folder when it is missing.
   public KeyFolder(Path root) {
-    DataFolderGuard.require(root, data.findEnclosing(root));
+    DataFolderGuard.requireOutside(root, data.findEnclosing(root));
     try {
       if (Files.exists(root) && !Files.isDirectory(root)) {
         throw MillraceException.invalid(
@@ -40,7 +40,7 @@ public final class KeyFolder {
       this.root = Files.isDirectory(root) ? root : Files.createDirectories(root);
       this.realRoot = root.toRealPath();
 
-      PartFiles.clean(root);
+      PartFiles.deleteStale(root);
     } catch (IOException e) {
       throw LocalErrors.writing(root, e);
     }
@@ -68,7 +68,7 @@ public final class KeyFolder {
                 + "' is also a file, so it can't be created as a folder: download this file separately");
       }
     }
-    if (PartFiles.isPart(names[names.length - 1])) {
+    if (PartFiles.isTemporaryName(names[names.length - 1])) {
       throw refused(key, "Millrace uses such names for temporary files: download it with -o FILE");
     }
     Path parent = parent(key, names);
@@ -87,7 +87,7 @@ public final class KeyFolder {
 
   /// Whether a key can be used as a relative path: it has no NUL, and no empty, `.` or `..`
   /// segment.
-  public static boolean isPath(String key) {
+  public static boolean isValidRelativePath(String key) {
     return key.indexOf('\0') < 0
         && Stream.of(key.split("/", -1)).noneMatch(Set.of("", ".", "..")::contains);
   }
@@ -117,7 +117,7 @@ public final class KeyFolder {
               key, "'" + name + "' would lead out of the folder: download it with -o FILE");
       default -> {}
     }
-    Optional<String> problem = LocalNames.forbidden(root, name);
+    Optional<String> problem = LocalNames.forbiddenReason(root, name);
     if (problem.isPresent()) {
       throw refused(key, problem.get() + ": download it under another name with -o FILE");
     }
@@ -146,7 +146,7 @@ public final class KeyFolder {
     if (!prefix.equals(lastPrefix)) {
       createFolders(key, names);
       lastPrefix = prefix;
-      PartFiles.clean(parent);
+      PartFiles.deleteStale(parent);
     }
     return parent;
   }
@@ -170,7 +170,7 @@ public final class KeyFolder {
           }
           Files.createDirectory(folder);
         }
-        DataFolderGuard.require(folder, data.findEnclosing(folder));
+        DataFolderGuard.requireOutside(folder, data.findEnclosing(folder));
       } catch (IOException e) {
         throw LocalErrors.writing(folder, e);
       }

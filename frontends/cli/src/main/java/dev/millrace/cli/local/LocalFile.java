@@ -50,7 +50,7 @@ public record LocalFile(
   /// INVALID_ARGUMENT for a folder, and for a file inside one of Millrace's own data directories or
   /// disks.
   public static LocalFile at(Path path) {
-    DataFolderGuard.require(path);
+    DataFolderGuard.requireOutside(path);
     BasicFileAttributes attributes;
     try {
       attributes = FileModes.read(path);
@@ -66,7 +66,7 @@ public record LocalFile(
 
   /// Reads the state of a symbolic link itself. Fails with NO_SUCH_FILE or ACCESS_DENIED.
   public static LocalFile link(Path path) {
-    DataFolderGuard.requireName(path);
+    DataFolderGuard.requireParentOutside(path);
     try {
       return of(path, FileModes.read(path, LinkOption.NOFOLLOW_LINKS));
     } catch (IOException e) {
@@ -109,10 +109,10 @@ public record LocalFile(
   /// Returns its attributes for comparison with a stored file. Whatever Windows can't record (the
   /// mode, and the last digits of the time) is taken from `stored`, so it doesn't count as a
   /// change.
-  public FileAttributes attributesLike(FileAttributes stored) {
-    FileAttributes own = attributes();
+  public FileAttributes attributesComparableTo(FileAttributes stored) {
+    FileAttributes local = attributes();
     if (mode.isPresent() || !regular()) {
-      return own;
+      return local;
     }
     Optional<Instant> sameTime =
         stored
@@ -120,7 +120,7 @@ public record LocalFile(
             .filter(time ->
                 time.minusNanos(time.get(ChronoField.NANO_OF_SECOND) % WINDOWS_TICK_NANOS)
                     .equals(modified.toInstant()));
-    return new FileAttributes(own.kind(), sameTime.or(own::modified), stored.mode(), false);
+    return new FileAttributes(local.kind(), sameTime.or(local::modified), stored.mode(), false);
   }
 
   /// Reads the time of the file's last change (ctime) in nanoseconds, which a program can't set
@@ -152,7 +152,7 @@ public record LocalFile(
   public void applyAttributes(FileAttributes attributes) {
     try {
       if (kind == Kind.LINK) {
-        SymbolicLink.time(path, attributes);
+        SymbolicLink.setModifiedTime(path, attributes);
       } else {
         FileModes.apply(attributes, path);
       }
@@ -188,32 +188,32 @@ public record LocalFile(
               ? Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
               : Files.readAttributes(path, BasicFileAttributes.class);
     } catch (IOException e) {
-      throw changed("it was deleted while being read", e);
+      throw changedError("it was deleted while being read", e);
     }
     if (!Objects.equals(now.fileKey(), identity)) {
-      throw changed("it was replaced while being read", null);
+      throw changedError("it was replaced while being read", null);
     }
     boolean contentIsGenerated = sizeBytes == 0 && now.size() == 0;
     if (now.size() > readBytes) {
-      throw changed("it grew while being read", null);
+      throw changedError("it grew while being read", null);
     }
     if (now.size() < readBytes && !contentIsGenerated) {
-      throw changed("it shrank while being read", null);
+      throw changedError("it shrank while being read", null);
     }
     if (!now.lastModifiedTime().equals(modified) && !(contentIsGenerated && readBytes > 0)) {
-      throw changed("it was modified while being read", null);
+      throw changedError("it was modified while being read", null);
     }
   }
 
   /// Returns the error for an unchanged file whose content length differs from its reported size.
-  MillraceException wrongSize() {
+  MillraceException wrongSizeError() {
     return new MillraceException(
         ErrorCode.INPUT_CHANGED,
         "%s: its file system reports an incorrect size of %s bytes: nothing was stored; pipe it to standard input with '-'"
             .formatted(PathNames.shown(path), sizeBytes));
   }
 
-  MillraceException changed(String how, @Nullable Throwable cause) {
+  MillraceException changedError(String how, @Nullable Throwable cause) {
     return new MillraceException(
         ErrorCode.INPUT_CHANGED,
         "%s: %s: nothing was stored; try again when nothing is writing to it"

@@ -24,7 +24,7 @@ public final class LocalNames {
 
   /// Explains why the platform of `root` forbids a key as a path. Call it before resolving a key,
   /// because on Windows a key such as `..\x` or `C:x` leads out of the folder.
-  public static Optional<String> forbidden(Path root, String key) {
+  public static Optional<String> forbiddenReason(Path root, String key) {
     Platform platform = Platform.of(root);
     for (String name : key.split("/", -1)) {
       Optional<String> problem = platform.nameProblem(name);
@@ -48,7 +48,7 @@ public final class LocalNames {
 
   /// Explains why the folder can't have a separate file or subfolder for this key.
   public Optional<String> problem(String key) {
-    if (!KeyFolder.isPath(key)) {
+    if (!KeyFolder.isValidRelativePath(key)) {
       return Optional.of("its name isn't a valid path");
     }
     boolean windows = Platform.of(root).isWindows();
@@ -56,23 +56,23 @@ public final class LocalNames {
       if ((windows ? name.length() : name.getBytes(UTF_8).length) > MAX_NAME_LENGTH) {
         return Optional.of("its name is too long for a local file");
       }
-      if (PartFiles.isPart(name)) {
+      if (PartFiles.isTemporaryName(name)) {
         return Optional.of("Millrace uses such names for temporary files");
       }
     }
     return conflict(key);
   }
 
-  /// Explains why a key is [#forbidden], or refers to an existing file with another spelling.
+  /// Explains why a key is [#forbiddenReason], or refers to an existing file with another spelling.
   public Optional<String> conflict(String key) {
-    return forbidden(root, key).or(() -> spellingConflict(key));
+    return forbiddenReason(root, key).or(() -> spellingConflict(key));
   }
 
   private Optional<String> spellingConflict(String key) {
     Path folder = root;
     for (String name : key.split("/", -1)) {
       try {
-        Optional<String> twin = collisions.existingTwin(folder, name);
+        Optional<String> twin = collisions.existingEquivalentName(folder, name);
         if (twin.isPresent()) {
           return Optional.of(
               "the local file system can't tell '%s' from '%s'".formatted(name, twin.get()));

@@ -102,7 +102,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     this.links = links;
     this.filter = filter;
     this.filterPrefix = filterPrefix;
-    DataFolderGuard.require(root, data.findEnclosing(root));
+    DataFolderGuard.requireOutside(root, data.findEnclosing(root));
     try {
       homeIdentity = identity(home);
       BasicFileAttributes attributes = Files.readAttributes(root, BasicFileAttributes.class);
@@ -153,9 +153,10 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     if (homeIdentity.isPresent() && homeIdentity.get().equals(folder.identity())) {
       return new Found.Reserved(folder.prefix(), folder.path(), "Millrace's own folder");
     }
-    Optional<DataFolders.Found> own = DataFolders.at(folder.path());
-    if (own.isPresent()) {
-      return new Found.Reserved(folder.prefix(), folder.path(), "a Millrace " + own.get().kind());
+    Optional<DataFolders.Found> dataFolder = DataFolders.at(folder.path());
+    if (dataFolder.isPresent()) {
+      return new Found.Reserved(
+          folder.prefix(), folder.path(), "a Millrace " + dataFolder.get().kind());
     }
     try {
       return enter(folder);
@@ -227,7 +228,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     } catch (MillraceException e) {
       return new Entry("", new Found.Failed(e), null);
     }
-    if (PartFiles.isPart(name)) {
+    if (PartFiles.isTemporaryName(name)) {
       return new Entry(name, new Found.Skipped(child, "a temporary file of 'get'"), null);
     }
     Optional<String> problem = Platform.of(child).nameProblem(name);

@@ -52,7 +52,7 @@ final class NameCollisions {
   }
 
   /// Returns the differently spelled file that a name refers to, if any. Writes nothing.
-  Optional<String> existingTwin(Path folder, String name) throws IOException {
+  Optional<String> existingEquivalentName(Path folder, String name) throws IOException {
     // The extra lookups avoid listing folders on a case-sensitive file system.
     if (!exists(folder, name)
         || (isAscii(name)
@@ -79,7 +79,7 @@ final class NameCollisions {
 
   /// Tries two names in a temporary subfolder. If that fails, they are assumed to collide.
   private static boolean treatsAsSameFile(Path folder, String one, String other) {
-    Path probe = folder.resolve(PartFiles.name());
+    Path probe = folder.resolve(PartFiles.newName());
     Path file = PathNames.parse(probe, one);
     try {
       Files.createDirectory(probe);
@@ -88,8 +88,8 @@ final class NameCollisions {
     } catch (IOException _) {
       return true;
     } finally {
-      AtomicFile.remove(file);
-      AtomicFile.remove(probe);
+      AtomicFile.deleteQuietly(file);
+      AtomicFile.deleteQuietly(probe);
     }
   }
 

@@ -43,11 +43,11 @@ public final class PartFiles {
   record Part(Path path, FileChannel channel) {}
 
   /// Whether a file name has the form of a temporary file.
-  public static boolean isPart(String name) {
+  public static boolean isTemporaryName(String name) {
     return name.startsWith(".millrace-") && NAME.matcher(name).matches();
   }
 
-  static Path folder(Path target) {
+  static Path parentFolder(Path target) {
     Path folder = target.toAbsolutePath().getParent();
     return folder == null ? target.toAbsolutePath() : folder;
   }
@@ -55,9 +55,9 @@ public final class PartFiles {
   /// Creates and locks a new temporary file in a folder.
   ///
   /// @param ownerOnly whether only its owner may read it
-  static Part make(Path folder, boolean ownerOnly) throws IOException {
+  static Part create(Path folder, boolean ownerOnly) throws IOException {
     while (true) {
-      Path path = folder.resolve(name());
+      Path path = folder.resolve(newName());
       FileChannel channel =
           ownerOnly ? Platform.of(path).createPrivateFile(path) : FileChannel.open(path, NEW);
       // Another process's cleanup may have deleted the file between its creation and the lock.
@@ -68,7 +68,7 @@ public final class PartFiles {
     }
   }
 
-  static String name() {
+  static String newName() {
     return OWN_PREFIX + HexFormat.of().toHexDigits(NUMBERS.getAndIncrement()) + ".part";
   }
 
@@ -85,11 +85,11 @@ public final class PartFiles {
 
   /// Deletes the temporary files of killed processes in a folder. Files that can't be read or
   /// deleted stay.
-  static void clean(Path folder) {
+  static void deleteStale(Path folder) {
     try (DirectoryStream<Path> parts = Files.newDirectoryStream(folder, GLOB)) {
       for (Path part : parts) {
         String name = String.valueOf(part.getFileName());
-        if (isPart(name) && !name.startsWith(OWN_PREFIX)) {
+        if (isTemporaryName(name) && !name.startsWith(OWN_PREFIX)) {
           cleanOne(part);
         }
       }

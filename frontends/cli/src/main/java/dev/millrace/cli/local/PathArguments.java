@@ -21,7 +21,7 @@ public record PathArguments(Path workingDirectory) {
   }
 
   /// Whether a typed path ends with a separator.
-  public boolean namesFolder(String typed) {
+  public boolean endsWithSeparator(String typed) {
     return slashed(typed).endsWith("/");
   }
 

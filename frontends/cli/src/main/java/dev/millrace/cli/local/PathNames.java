@@ -30,7 +30,9 @@ public final class PathNames {
   /// @param folder absolute
   public static Path parse(Path folder, String text) {
     try {
-      return RawText.isIn(text) && hasByteNames(folder) ? raw(folder, text) : folder.resolve(text);
+      return RawText.hasInvalidUtf8(text) && hasByteNames(folder)
+          ? raw(folder, text)
+          : folder.resolve(text);
     } catch (InvalidPathException e) {
       throw MillraceException.invalid(
           "'%s': no file can have this name here (%s): check the name%s"
@@ -67,7 +69,7 @@ public final class PathNames {
   /// The last name of `path`. Fails with INVALID_KEY when its bytes are not UTF-8.
   public static String lastName(Path path) {
     String name = rawLastName(path);
-    if (RawText.isIn(name)) {
+    if (RawText.hasInvalidUtf8(name)) {
       throw new MillraceException(
           ErrorCode.INVALID_KEY,
           shown(path) + ": its name is not valid UTF-8, which keys require: rename it");
@@ -90,11 +92,11 @@ public final class PathNames {
     if (text.indexOf(REPLACEMENT) < 0 || !hasByteNames(path)) {
       return text;
     }
-    return RawText.shown(RawText.of(bytes(path)));
+    return RawText.forDisplay(RawText.of(bytes(path)));
   }
 
   /// Whether all names of a path are UTF-8.
-  public static boolean isText(Path path) {
+  public static boolean isValidUtf8(Path path) {
     String text = path.toString();
     return text.indexOf(REPLACEMENT) < 0 || Path.of(text).equals(path);
   }

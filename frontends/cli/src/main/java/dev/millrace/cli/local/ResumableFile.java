@@ -64,7 +64,7 @@ public final class ResumableFile implements AutoCloseable {
           throw new OverlappingFileLockException();
         }
         if (Files.exists(target)) {
-          FileModes.copy(target, part);
+          FileModes.copyPermissions(target, part);
         }
         // Always fetch the last byte again, so that the range request is never empty.
         long kept = Math.min(channel.size(), Math.max(0, sizeBytes - 1));
@@ -107,7 +107,7 @@ public final class ResumableFile implements AutoCloseable {
       }
       channel.force(true);
       Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      PrivateFile.syncName(target);
+      PrivateFile.syncParentFolder(target);
     } catch (IOException e) {
       throw LocalErrors.writing(target, e);
     }

@@ -45,7 +45,7 @@ public final class SymbolicLink {
     return Platform.of(path).isWindows()
         && Files.isDirectory(path)
         && FileModes.read(path, LinkOption.NOFOLLOW_LINKS).isOther()
-        && !PartFiles.folder(path)
+        && !PartFiles.parentFolder(path)
             .toRealPath()
             .resolve(path.getFileName())
             .equals(path.toRealPath());
@@ -56,27 +56,27 @@ public final class SymbolicLink {
   ///
   /// @param target the path to which it leads, as UTF-8
   /// @throws MillraceException INVALID_ARGUMENT when no link can lead there
-  public static void make(Path place, byte[] target, FileAttributes attributes) {
-    if (Platform.of(place).isWindows()) {
+  public static void create(Path linkPath, byte[] target, FileAttributes attributes) {
+    if (Platform.of(linkPath).isWindows()) {
       throw MillraceException.invalid(
-          place
+          linkPath
               + ": symbolic links aren't created on Windows: skip it with --exclude, or read its target with 'cat'");
     }
-    Path leadsTo = PathNames.parse(place.getFileSystem().getPath(""), text(place, target));
-    Path temporary = AtomicFile.temporary(place);
+    Path leadsTo = PathNames.parse(linkPath.getFileSystem().getPath(""), text(linkPath, target));
+    Path temporary = AtomicFile.unusedTemporaryPath(linkPath);
     try {
       Files.createSymbolicLink(temporary, leadsTo);
-      time(temporary, attributes);
+      setModifiedTime(temporary, attributes);
       Files.move(
-          temporary, place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+          temporary, linkPath, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      AtomicFile.remove(temporary);
-      throw LocalErrors.writing(place, e);
+      AtomicFile.deleteQuietly(temporary);
+      throw LocalErrors.writing(linkPath, e);
     }
   }
 
   /// Sets the time of a link. Some file systems store no time for links, which is not a failure.
-  static void time(Path link, FileAttributes attributes) {
+  static void setModifiedTime(Path link, FileAttributes attributes) {
     if (attributes.modified().isEmpty()) {
       return;
     }
@@ -88,21 +88,22 @@ public final class SymbolicLink {
     }
   }
 
-  private static String text(Path place, byte[] target) {
+  private static String text(Path linkPath, byte[] target) {
     try {
       String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(target)).toString();
       if (text.isEmpty() || target.length > MAX_BYTES || text.indexOf('\0') >= 0) {
-        throw refused(place, Text.printable(text), null);
+        throw refused(linkPath, Text.printable(text), null);
       }
       return text;
     } catch (CharacterCodingException e) {
-      throw refused(place, Text.hex(target), e);
+      throw refused(linkPath, Text.hex(target), e);
     }
   }
 
-  private static MillraceException refused(Path place, String target, @Nullable Throwable cause) {
+  private static MillraceException refused(
+      Path linkPath, String target, @Nullable Throwable cause) {
     return MillraceException.invalid(
-        place + ": can't create a link to '" + target + "': use 'cat' to read the stored object",
+        linkPath + ": can't create a link to '" + target + "': use 'cat' to read the stored object",
         cause);
   }
 }

@@ -41,12 +41,12 @@ public final class WatchedInput extends FileBody {
 
   @Override
   public void readElsewhere() throws IOException {
-    watched(stop::check);
+    runRecordingFailure(stop::check);
   }
 
   @Override
   public void endedElsewhere(long bytes) throws IOException {
-    watched(() -> {
+    runRecordingFailure(() -> {
       stop.check();
       file.verifyUnchanged(bytes);
     });
@@ -68,7 +68,7 @@ public final class WatchedInput extends FileBody {
     return true;
   }
 
-  private void watched(Runnable check) throws IOException {
+  private void runRecordingFailure(Runnable check) throws IOException {
     try {
       check.run();
     } catch (MillraceException e) {
@@ -91,9 +91,9 @@ public final class WatchedInput extends FileBody {
       failure = Optional.of(e);
       throw new IOException(e.getMessage(), e);
     } catch (IOException e) {
-      MillraceException named = LocalErrors.reading(file.path(), e);
-      failure = Optional.of(named);
-      throw new IOException(named.getMessage(), named);
+      MillraceException readFailure = LocalErrors.reading(file.path(), e);
+      failure = Optional.of(readFailure);
+      throw new IOException(readFailure.getMessage(), readFailure);
     }
   }
 
@@ -105,13 +105,13 @@ public final class WatchedInput extends FileBody {
     int count = source.read(target, offset, (int) Math.min(length, expectedBytes - readBytes));
     if (count < 0) {
       file.verifyUnchanged(expectedBytes);
-      throw file.wrongSize();
+      throw file.wrongSizeError();
     }
     readBytes += count;
     if (readBytes == expectedBytes) {
       if (source.read() >= 0) {
         file.verifyUnchanged(expectedBytes);
-        throw file.wrongSize();
+        throw file.wrongSizeError();
       }
       file.verifyUnchanged(readBytes);
     }

@@ -40,7 +40,7 @@ public final class DoctorCommand implements Command {
       new NetworkCheck(session).run();
       return;
     }
-    Checkup checkup = session.atOwnNode(Admin::doctor);
+    Checkup checkup = session.callAtLocalNode(Admin::doctor);
     Verdict policy = verdict(checkup.level(), session);
     if (!checkup.complete() || policy.refuses()) {
       session.status(ExitStatus.FAILED);
@@ -57,7 +57,7 @@ public final class DoctorCommand implements Command {
     }
     Table table = new Table("PROPERTY", "HOLDS", "WHAT WAS TRIED");
     for (Finding finding : checkup.sandbox()) {
-      table.row(finding.name(), holds(finding), finding.detail());
+      table.row(finding.name(), resultLabel(finding), finding.detail());
     }
     table.print(session.out());
     showRemedies(checkup, session);
@@ -97,7 +97,7 @@ public final class DoctorCommand implements Command {
         .orElse(allowed);
   }
 
-  private static String holds(Finding finding) {
+  private static String resultLabel(Finding finding) {
     if (finding.holds()) {
       return "yes";
     }

@@ -20,7 +20,7 @@ import java.util.Optional;
 /// Implements `millrace local`, which runs a whole cluster on this machine.
 public final class LocalCommand implements Command {
   private static final int MAX_NODES = 32;
-  private static final int USUAL_MASTERS = 3;
+  private static final int DEFAULT_MASTERS = 3;
   private static final int MAX_MASTERS = 5;
 
   @Override
@@ -51,7 +51,7 @@ public final class LocalCommand implements Command {
     int masters =
         arguments
             .count("--masters", Math.min(nodes, MAX_MASTERS))
-            .orElse(nodes < USUAL_MASTERS ? 1 : USUAL_MASTERS);
+            .orElse(nodes < DEFAULT_MASTERS ? 1 : DEFAULT_MASTERS);
     if (masters % 2 == 0) {
       throw new UsageException(
           "--masters %s: this tolerates no more failures than %s: use 1, 3 or 5"
@@ -63,8 +63,8 @@ public final class LocalCommand implements Command {
             nodes,
             machines,
             masters,
-            MonitorCommand.restart(arguments),
-            UpCommand.pairs(arguments, "--set", "setting"));
+            MonitorCommand.restartsProcesses(arguments),
+            UpCommand.keyValuePairs(arguments, "--set", "setting"));
     session
         .access()
         .supervision()

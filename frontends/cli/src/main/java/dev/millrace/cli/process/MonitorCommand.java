@@ -34,20 +34,20 @@ public final class MonitorCommand implements Command {
         .values("KEY=VALUE", "Override a millrace.toml setting for every node", "--set");
   }
 
-  static boolean restart(Arguments arguments) {
-    return arguments.either("--restart", "always", "never").orElse(true);
+  static boolean restartsProcesses(Arguments arguments) {
+    return arguments.binaryChoice("--restart", "always", "never").orElse(true);
   }
 
   @Override
   public void run(Arguments arguments, Session session) {
-    List<Path> named =
+    List<Path> homes =
         arguments.words().stream().map(word -> session.path(word).normalize()).distinct().toList();
     var request =
         new Supervision.MonitorRequest(
             session.home(),
-            named.isEmpty() ? List.of(session.home()) : named,
-            restart(arguments),
-            UpCommand.pairs(arguments, "--set", "setting"));
+            homes.isEmpty() ? List.of(session.home()) : homes,
+            restartsProcesses(arguments),
+            UpCommand.keyValuePairs(arguments, "--set", "setting"));
     session.access().supervision().monitor(request, session.terminal());
   }
 }

@@ -40,10 +40,10 @@ final class NetworkCheck {
           "network: the store has only one machine, so there is no network link to measure: omit --network");
     }
     List<Member> machines = oneOfEachMachine(members);
-    try (Progress shown = session.progress("doctor", false)) {
+    try (Progress progress = session.progress("doctor", false)) {
       for (int i = 0; i < machines.size(); i++) {
         for (int step = 1; step <= PARTNERS && step < machines.size(); step++) {
-          shown.at(0, -1, "measuring from " + Printable.of(machines.get(i).machine()));
+          progress.update(0, -1, "measuring from " + Printable.of(machines.get(i).machine()));
           measure(machines.get(i), machines.get((i + step) % machines.size()));
         }
       }
@@ -51,20 +51,22 @@ final class NetworkCheck {
     if (!unmeasured.isEmpty()) {
       session.status(ExitStatus.FAILED);
     }
-    show(new NetworkReport(machines, NetworkReport.storing(members), measurements).findings());
+    show(
+        new NetworkReport(machines, NetworkReport.storageMachines(members), measurements)
+            .findings());
   }
 
   private List<Member> oneOfEachMachine(List<Member> members) {
-    Map<String, Member> open = new TreeMap<>();
+    Map<String, Member> responding = new TreeMap<>();
     members.stream()
         .filter(it -> it.liveness() == Liveness.OPEN)
-        .forEach(it -> open.putIfAbsent(it.machine(), it));
+        .forEach(it -> responding.putIfAbsent(it.machine(), it));
     members.stream()
-        .filter(it -> !open.containsKey(it.machine()))
+        .filter(it -> !responding.containsKey(it.machine()))
         .map(it -> NetworkReport.name(it) + " is not responding: see 'millrace nodes'")
         .distinct()
         .forEach(unmeasured::add);
-    return List.copyOf(open.values());
+    return List.copyOf(responding.values());
   }
 
   private void measure(Member from, Member to) {
@@ -95,7 +97,7 @@ final class NetworkCheck {
       table.row(
           line.from().machine(),
           line.to().machine(),
-          NetworkReport.bits(line.rate()),
+          NetworkReport.formatMegabits(line.rate()),
           NetworkReport.number(line.result().roundTripMicros() / 1e3) + " ms");
     }
     table.print(session.out());

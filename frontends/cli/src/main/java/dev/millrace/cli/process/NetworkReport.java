@@ -22,7 +22,7 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
   /// this, and measurements of equal links by less.
   private static final int MUCH_SLOWER = 4;
 
-  private static final int USUAL_COPIES = 3;
+  private static final int DEFAULT_COPIES = 3;
 
   record Measured(Member from, Member to, LineMeasurement result) {
     long rate() {
@@ -43,20 +43,24 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
       if (rate * MUCH_SLOWER <= best) {
         findings.add(
             "The network link of %s runs at %s, while the fastest runs at %s. %s Check its cable and switch port, and avoid Wi-Fi."
-                .formatted(name(machine), bits(rate), bits(best), effect(machine, rate)));
+                .formatted(
+                    name(machine),
+                    formatMegabits(rate),
+                    formatMegabits(best),
+                    effect(machine, rate)));
       }
     }
-    for (Measured line : lines) {
-      long ends = Math.min(rateOf(line.from()).orElse(0), rateOf(line.to()).orElse(0));
-      if (line.rate() * MUCH_SLOWER <= ends) {
+    for (Measured link : lines) {
+      long slowerEndRate = Math.min(rateOf(link.from()).orElse(0), rateOf(link.to()).orElse(0));
+      if (link.rate() * MUCH_SLOWER <= slowerEndRate) {
         findings.add(
             "From %s to %s the network carries only %s, although both reach %s with others. Copies that take this route are written at no more than %s. Check the switches and routers between them."
                 .formatted(
-                    name(line.from()),
-                    name(line.to()),
-                    bits(line.rate()),
-                    bits(ends),
-                    bytes(line.rate())));
+                    name(link.from()),
+                    name(link.to()),
+                    formatMegabits(link.rate()),
+                    formatMegabits(slowerEndRate),
+                    bytes(link.rate())));
       }
     }
     return findings.isEmpty() ? List.of(summary()) : findings;
@@ -65,9 +69,9 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
   /// Summarises similar measurements. A single fast link among slow ones can't be detected, because
   /// no partner is fast enough to show its rate.
   private String summary() {
-    long least = lines.stream().mapToLong(Measured::rate).min().orElseThrow();
+    long slowest = lines.stream().mapToLong(Measured::rate).min().orElseThrow();
     return "No measurement is much slower than the others. The slowest is %s, which lets a file be written at about %s. If you expect more, check the network links of all machines."
-        .formatted(bits(least), bytes(least));
+        .formatted(formatMegabits(slowest), bytes(slowest));
   }
 
   private String effect(Member machine, long rate) {
@@ -75,7 +79,7 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
       return "It stores nothing, so only its own tasks and requests are limited to %s."
           .formatted(bytes(rate));
     }
-    return (storing.size() <= USUAL_COPIES
+    return (storing.size() <= DEFAULT_COPIES
             ? "It gets a copy of all files with three copies, and"
             : "It gets a copy or a shard of some files, and")
         + " these are written at no more than "
@@ -84,18 +88,18 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
   }
 
   private OptionalLong rateOf(Member machine) {
-    OptionalLong sent = best(line -> line.from().equals(machine));
-    OptionalLong received = best(line -> line.to().equals(machine));
+    OptionalLong sent = best(link -> link.from().equals(machine));
+    OptionalLong received = best(link -> link.to().equals(machine));
     return sent.isPresent() && received.isPresent()
         ? OptionalLong.of(Math.min(sent.getAsLong(), received.getAsLong()))
-        : best(line -> line.from().equals(machine) || line.to().equals(machine));
+        : best(link -> link.from().equals(machine) || link.to().equals(machine));
   }
 
   private OptionalLong best(Predicate<Measured> which) {
     return lines.stream().filter(which).mapToLong(Measured::rate).max();
   }
 
-  static List<String> storing(List<Member> members) {
+  static List<String> storageMachines(List<Member> members) {
     return members.stream()
         .filter(it -> it.has(Role.STORAGE))
         .map(Member::machine)
@@ -107,7 +111,7 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
     return machine.machine() + " (" + machine.addresses().host() + ")";
   }
 
-  static String bits(long bytesPerSecond) {
+  static String formatMegabits(long bytesPerSecond) {
     return number(bytesPerSecond * 8 / 1e6) + " Mbit/s";
   }
 

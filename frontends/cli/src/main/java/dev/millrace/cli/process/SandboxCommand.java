@@ -41,11 +41,11 @@ public final class SandboxCommand implements Command {
     var change =
         new SetSandboxPolicy(
             arguments.constant(MINIMUM, SandboxLevel.values()),
-            arguments.either(COMMANDS, "on", "off"));
+            arguments.binaryChoice(COMMANDS, "on", "off"));
     boolean changes = change.minimum().isPresent() || change.restrictedCommands().isPresent();
     if (accepted.isPresent()) {
       SandboxLevel level =
-          session.atOwnNode(admin -> {
+          session.callAtLocalNode(admin -> {
             admin.acceptSandboxLevel(accepted.get());
             return accepted.get();
           });

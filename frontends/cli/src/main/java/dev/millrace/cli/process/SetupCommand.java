@@ -91,13 +91,13 @@ public final class SetupCommand implements Command {
     Optional<URI> api;
     Optional<String> token = Optional.empty();
     try {
-      require(service.millrace(up), "start");
+      require(service.runMillrace(up), "start");
       api = node(service, session).flatMap(HomeProcess::api);
       if (clusterOptions.found() && !alreadyMember) {
         token =
             Optional.of(
                 require(
-                    service.millrace(List.of("token", "--roles", ALL_ROLES, "--uses", "2")),
+                    service.runMillrace(List.of("token", "--roles", ALL_ROLES, "--uses", "2")),
                     "make a token"));
       }
     } catch (MillraceException e) {
@@ -192,7 +192,7 @@ public final class SetupCommand implements Command {
       }
       session.stop().pause(PAUSE);
     }
-    throw service.explain(
+    throw service.withStartAdvice(
         refused("the service failed to start", "see 'journalctl -u " + NodeService.UNIT + "'"));
   }
 

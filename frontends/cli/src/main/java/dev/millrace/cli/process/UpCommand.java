@@ -52,7 +52,7 @@ public final class UpCommand implements Command {
 
   @Override
   public void run(Arguments arguments, Session session) {
-    Map<String, String> settings = pairs(arguments, "--set", "setting");
+    Map<String, String> settings = keyValuePairs(arguments, "--set", "setting");
     arguments
         .value("--port")
         .ifPresent(text -> settings.put("api.port", Integer.toString(port(text))));
@@ -98,17 +98,17 @@ public final class UpCommand implements Command {
   }
 
   static NodeAccess.ClusterOptions clusterOptions(Arguments arguments, Optional<String> token) {
-    boolean foundsCluster = arguments.flag("--cluster");
-    if (foundsCluster && token.isPresent()) {
+    boolean createsCluster = arguments.flag("--cluster");
+    if (createsCluster && token.isPresent()) {
       throw new UsageException(
           "--cluster and --join can't be combined: use --cluster on the first machine only");
     }
     Set<Role> roles = arguments.value("--roles").map(Role::parseAll).orElse(Set.of());
-    return new NodeAccess.ClusterOptions(foundsCluster, token, roles, labels(arguments));
+    return new NodeAccess.ClusterOptions(createsCluster, token, roles, labels(arguments));
   }
 
   private static Map<String, String> labels(Arguments arguments) {
-    Map<String, String> labels = pairs(arguments, "--label", "label");
+    Map<String, String> labels = keyValuePairs(arguments, "--label", "label");
     labels.forEach((key, value) -> {
       if (!key.matches(LABEL_REGEX) || !value.matches(LABEL_REGEX)) {
         throw ValueParser.invalidValue(
@@ -120,7 +120,7 @@ public final class UpCommand implements Command {
     return labels;
   }
 
-  static Map<String, String> pairs(Arguments arguments, String option, String noun) {
+  static Map<String, String> keyValuePairs(Arguments arguments, String option, String noun) {
     Map<String, String> pairs = new LinkedHashMap<>();
     for (String pair : arguments.values(option)) {
       int equals = pair.indexOf('=');

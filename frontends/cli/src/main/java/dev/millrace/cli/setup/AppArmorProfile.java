@@ -50,7 +50,7 @@ public final class AppArmorProfile {
     try {
       Files.writeString(file, TEXT);
       try {
-        tools.require("apparmor_parser", "-r", file.toString());
+        tools.runOrFail("apparmor_parser", "-r", file.toString());
       } catch (MillraceException e) {
         Files.delete(file); // Otherwise a retry would assume that it works.
         throw e;

@@ -63,7 +63,7 @@ public record FusermountProfile(Path root, SystemTools tools) {
       Files.createDirectories(folder.resolve("local"));
       Files.writeString(local, before + "\n" + missing);
       try {
-        tools.require("apparmor_parser", "-r", profile.toString());
+        tools.runOrFail("apparmor_parser", "-r", profile.toString());
       } catch (MillraceException e) {
         Files.writeString(local, before); // Otherwise the profile would fail at the next boot too.
         throw e;

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 public final class NodeService {
   public static final String UNIT = "millrace-node";
   private static final String UNIT_FILE = UNIT + ".service";
-  private static final String OWN_USER = "millrace";
+  private static final String DEFAULT_USER = "millrace";
   private static final Pattern HOME_LINE =
       Pattern.compile("(?m)^Environment=\"MILLRACE_HOME=(.*)\"$");
 
@@ -55,7 +55,7 @@ public final class NodeService {
             chosenHome.or(this::homeOfLastSetup).orElse(root.resolve("var/lib/millrace")));
     // A source checkout builds itself when it is launched, which only its owner can do.
     boolean checkout = Files.exists(launcher.resolveSibling("pom.xml"));
-    this.user = hasData() ? owner(home) : checkout ? owner(launcher) : OWN_USER;
+    this.user = hasData() ? owner(home) : checkout ? owner(launcher) : DEFAULT_USER;
     this.javaHome =
         Optional.of("JAVA_HOME=" + System.getProperty("java.home"))
             .filter(it -> checkout && SAFE_IN_UNIT_FILE.matcher(it).matches());
@@ -125,7 +125,7 @@ public final class NodeService {
               .formatted(home));
     }
     if (tools.run(List.of("getent", "passwd", user)).status() != 0) {
-      tools.require(
+      tools.runOrFail(
           "useradd",
           "--system",
           "--user-group",
@@ -144,14 +144,14 @@ public final class NodeService {
               .formatted(launcher, user));
     }
     if (!hasData()) {
-      tools.require("install", "-d", "-m", "700", "-o", user, home.toString());
+      tools.runOrFail("install", "-d", "-m", "700", "-o", user, home.toString());
     }
-    tools.require("install", "-d", "-o", user, caches().resolve("millrace").toString());
+    tools.runOrFail("install", "-d", "-o", user, caches().resolve("millrace").toString());
   }
 
   /// Runs a `millrace` command as the service's user, with the service's data directory and
   /// environment.
-  public SystemTools.Result millrace(List<String> words) {
+  public SystemTools.Result runMillrace(List<String> words) {
     List<String> command = new ArrayList<>(List.of("runuser", "-u", user, "--", "env"));
     command.addAll(
         List.of("MILLRACE_HOME=" + home, "XDG_CACHE_HOME=" + caches(), "MILLRACE_UNIT=" + UNIT));
@@ -171,14 +171,14 @@ public final class NodeService {
     }
     wasActive = isActive(UNIT);
     if (wasActive) {
-      tools.require("systemctl", "stop", UNIT);
+      tools.runOrFail("systemctl", "stop", UNIT);
     }
   }
 
   /// Restarts the service if [#stop] stopped it.
   public void resume() {
     if (wasActive) {
-      tools.require("systemctl", "start", UNIT);
+      tools.runOrFail("systemctl", "start", UNIT);
     }
   }
 
@@ -217,16 +217,16 @@ public final class NodeService {
     } catch (IOException e) {
       throw LocalErrors.writing(dropIn(), e);
     }
-    tools.require("systemctl", "daemon-reload");
+    tools.runOrFail("systemctl", "daemon-reload");
     try {
-      tools.require("systemctl", "enable", "--quiet", "--now", UNIT);
+      tools.runOrFail("systemctl", "enable", "--quiet", "--now", UNIT);
     } catch (MillraceException e) {
-      throw explain(e);
+      throw withStartAdvice(e);
     }
   }
 
   /// Adds the cause and the remedy to a failure to start the service, if they are known.
-  public MillraceException explain(MillraceException failure) {
+  public MillraceException withStartAdvice(MillraceException failure) {
     return new SeLinux(root, tools).explain(failure, launcher);
   }
 
@@ -238,8 +238,8 @@ public final class NodeService {
     if (account.length < 6) {
       return false;
     }
-    Path own = root.resolve("./" + account[5]).resolve(".millrace").normalize();
-    if (own.equals(home)) {
+    Path userHome = root.resolve("./" + account[5]).resolve(".millrace").normalize();
+    if (userHome.equals(home)) {
       return true;
     }
     // The files are written as that user, so that a symbolic link in their folder can't redirect a
@@ -262,7 +262,7 @@ public final class NodeService {
                     "-c",
                     script,
                     "sh",
-                    own.toString(),
+                    userHome.toString(),
                     gateway),
                 home.resolve("token"))
             .status()

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// Runs the system programs that `millrace setup` needs, such as `systemctl` and `useradd`. Their
 /// error output goes to the terminal.
 public final class SystemTools {
-  private static final String USUAL_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
+  private static final String FALLBACK_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
 
   private final OutputStream err;
   private final String path;
@@ -27,7 +27,7 @@ public final class SystemTools {
   /// @param path the variable `PATH`, or empty
   public SystemTools(OutputStream err, String path) {
     this.err = err;
-    this.path = path + ":" + USUAL_PATH;
+    this.path = path + ":" + FALLBACK_PATH;
   }
 
   /// The outcome of a program.
@@ -37,7 +37,7 @@ public final class SystemTools {
 
   /// Runs a program, and returns its standard output. Fails with IO_ERROR unless it exits with
   /// status 0.
-  public String require(String... command) {
+  public String runOrFail(String... command) {
     Result result = run(List.of(command));
     if (result.status() != 0) {
       throw failed(command[0], "it exited with status " + result.status());

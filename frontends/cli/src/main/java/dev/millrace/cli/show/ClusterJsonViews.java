@@ -50,7 +50,7 @@ public final class ClusterJsonViews {
   }
 
   /// Describes a cluster node. The result includes all the fields of a standalone node.
-  public static Map<String, @Nullable Object> node(NodeStatus node, boolean leads) {
+  public static Map<String, @Nullable Object> node(NodeStatus node, boolean isLeader) {
     Member member = node.member();
     Addresses addresses = member.addresses();
     NodeUsage usage = node.usage();
@@ -86,7 +86,7 @@ public final class ClusterJsonViews {
     putUsage(fields, usage);
     fields.put("version", node.version());
     fields.put("format", node.format());
-    fields.put("leader", leads);
+    fields.put("leader", isLeader);
     fields.put("cores", node.equipment().cores());
     fields.put("memory_bytes", node.equipment().memoryBytes());
     fields.put("programs", new TreeMap<>(node.equipment().programs()));
@@ -99,7 +99,8 @@ public final class ClusterJsonViews {
 
   /// Describes a foreign worker (an external program connected through a gateway) with the same
   /// fields as a cluster node. Most of them have no value.
-  public static Map<String, @Nullable Object> foreign(ClientUsage.Foreign worker, Member gateway) {
+  public static Map<String, @Nullable Object> foreignWorker(
+      ClientUsage.Foreign worker, Member gateway) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("id", worker.id().toString());
     fields.put("roles", List.of("worker", "foreign"));

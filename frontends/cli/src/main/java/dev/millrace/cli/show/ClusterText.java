@@ -120,12 +120,12 @@ public final class ClusterText {
         ledger.lost(),
         ledger.atRisk(),
         ledger.belowTarget(),
-        repairing(ledger));
+        repairSuffix(ledger));
   }
 
   /// Describes the remaining repair work as a suffix for a line, or returns an empty string if
   /// there is none.
-  public static String repairing(Redundancy ledger) {
+  public static String repairSuffix(Redundancy ledger) {
     Redundancy.Repairing left = ledger.repairing();
     if (left.volumes() == 0) {
       return "";

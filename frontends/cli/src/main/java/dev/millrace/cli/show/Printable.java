@@ -18,7 +18,7 @@ public final class Printable {
   /// text controls and invalid bytes are shown as hexadecimal escapes, so that a name can't move
   /// the cursor or break the line.
   public static String of(String raw) {
-    String text = RawText.shown(raw);
+    String text = RawText.forDisplay(raw);
     StringBuilder out = null;
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);

@@ -50,7 +50,7 @@ public final class Progress implements AutoCloseable {
   }
 
   /// Reports the number of processed bytes. `totalBytes` below 0 means that the total is unknown.
-  public void at(long bytes, long totalBytes, String note) {
+  public void update(long bytes, long totalBytes, String note) {
     if (!style.shown()) {
       return;
     }
@@ -68,13 +68,13 @@ public final class Progress implements AutoCloseable {
   }
 
   /// Sets the estimate of the time left. It replaces the estimate from the processed bytes.
-  public void remaining(Optional<Long> millis) {
+  public void setTimeLeft(Optional<Long> millis) {
     remainingMillis = millis;
   }
 
   /// Sets details to show after the percentage, in place of the bar, the byte counts and the note.
   /// Details at the end of the list are dropped if the line is too short.
-  public void facts(List<String> inOrder) {
+  public void setDetails(List<String> inOrder) {
     facts = inOrder.stream().map(Printable::of).toList();
   }
 
@@ -87,7 +87,7 @@ public final class Progress implements AutoCloseable {
               .setInitialMax(totalBytes)
               .setUpdateIntervalMillis(style.redrawn() ? REDRAW_MILLIS : LINE_MILLIS)
               .setConsumer(consumer())
-              .setRenderer((state, columns) -> fit(renderFacts(state, columns), columns));
+              .setRenderer((state, columns) -> fit(renderDetails(state, columns), columns));
       // The details can change even while no bytes are processed.
       bar = (facts.isEmpty() ? builder : builder.continuousUpdate()).build();
     }
@@ -118,7 +118,7 @@ public final class Progress implements AutoCloseable {
     return note.isEmpty() ? line.toString() : line.append(", ").append(note).toString();
   }
 
-  private String renderFacts(ProgressState state, int columns) {
+  private String renderDetails(ProgressState state, int columns) {
     List<String> all = facts;
     if (all.isEmpty()) {
       return render(state);
@@ -146,7 +146,7 @@ public final class Progress implements AutoCloseable {
 
   /// Wraps an output stream that shares the bar's terminal, so that the bar is closed before the
   /// stream's first byte.
-  public OutputStream endingBefore(OutputStream out) {
+  public OutputStream closeBeforeWritesTo(OutputStream out) {
     return new FilterOutputStream(out) {
       @Override
       public void write(int b) throws IOException {

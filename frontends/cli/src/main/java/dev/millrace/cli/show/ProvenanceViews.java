@@ -34,7 +34,7 @@ public final class ProvenanceViews {
     Map<String, String> lines = new LinkedHashMap<>();
     JobInfo computed = explanation.computed();
     lines.put("program", computed.spec().program().displayName());
-    computed.provenance().ifPresent(known -> lines.put("digest", known.program().toString()));
+    computed.provenance().ifPresent(recorded -> lines.put("digest", recorded.program().toString()));
     lines.put("job", explanation.job().id().toString());
     explanation.job().reusedFrom().ifPresent(origin -> lines.put("reused", "from job " + origin));
     List<NodeId> nodes = computed.provenance().map(Provenance::nodes).orElse(List.of());
@@ -91,7 +91,8 @@ public final class ProvenanceViews {
     Optional<Provenance> provenance = computed.provenance();
     fields.put("job", explanation.job().id().toString());
     fields.put("program", program.displayName());
-    fields.put("programDigest", provenance.map(known -> known.program().toString()).orElse(null));
+    fields.put(
+        "programDigest", provenance.map(recorded -> recorded.program().toString()).orElse(null));
     fields.put("arguments", arguments(program));
     fields.put("inputCount", explanation.inputCount());
     fields.put("inputs", explanation.inputs().stream().map(ProvenanceViews::input).toList());

@@ -52,10 +52,10 @@ public final class WorkJsonViews {
   }
 
   /// The fields that `--pieces` adds to a job.
-  public static Map<String, @Nullable Object> history(JobHistory whole) {
+  public static Map<String, @Nullable Object> history(JobHistory history) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    fields.put("attemptsTotal", whole.totalAttempts());
-    fields.put("attempts", whole.attempts().stream().map(WorkJsonViews::attempt).toList());
+    fields.put("attemptsTotal", history.totalAttempts());
+    fields.put("attempts", history.attempts().stream().map(WorkJsonViews::attempt).toList());
     return fields;
   }
 
@@ -90,14 +90,14 @@ public final class WorkJsonViews {
 
   public static Map<String, @Nullable Object> balancers(BalancerStatus status) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-    fields.put("primary", status.primary().map(WorkJsonViews::post).orElse(null));
-    fields.put("auxiliary", status.auxiliary().map(WorkJsonViews::post).orElse(null));
+    fields.put("primary", status.primary().map(WorkJsonViews::balancer).orElse(null));
+    fields.put("auxiliary", status.auxiliary().map(WorkJsonViews::balancer).orElse(null));
     fields.put("refusedCommands", status.refusedCommands());
     fields.put("refusedReports", status.refusedReports());
     return fields;
   }
 
-  private static Map<String, Object> post(BalancerStatus.Post post) {
+  private static Map<String, Object> balancer(BalancerStatus.Post post) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("node", post.node().toString());
     fields.put("pid", post.pid());

@@ -92,7 +92,8 @@ final class BindPlanner {
     if (!TEMPORARY.contains(volume.target()) || !volume.writable()) {
       return false;
     }
-    return (!folder.contains(source) || folder.inner(source).startsWith(EngineSetup.CWL_FOLDER))
+    return (!folder.contains(source)
+            || folder.relativePath(source).startsWith(EngineSetup.CWL_FOLDER))
         && folder.isEmptyFolder(source);
   }
 
@@ -126,7 +127,7 @@ final class BindPlanner {
       used.add(link.resolveSibling(folder.linkTarget(link)).normalize());
       used.add(folder.resolve(link));
     }
-    nextflow.in(task.get()).ifPresent(found -> used.addAll(found.binFolders()));
+    nextflow.taskIn(task.get()).ifPresent(found -> used.addAll(found.binFolders()));
     return used.stream()
         .distinct()
         .filter(path -> path.startsWith(volume.target()))
@@ -170,9 +171,13 @@ final class BindPlanner {
     Optional<Entry.Kind> kind = folder.kind(source);
     if (folder.contains(source) && (kind.isPresent() || !volume.required())) {
       String key = folder.key(source);
-      boolean complete = source.equals(folder.root()) || kind.equals(Optional.of(Entry.Kind.FILE));
+      boolean needsNoSlash =
+          source.equals(folder.root()) || kind.equals(Optional.of(Entry.Kind.FILE));
       return new Step.Bind(
-          volume.target(), folder.stored().bucket(), complete ? key : key + "/", volume.writable());
+          volume.target(),
+          folder.stored().bucket(),
+          needsNoSlash ? key : key + "/",
+          volume.writable());
     }
     if (kind.isEmpty() && (volume.required() || !volume.writable())) {
       throw refusal(source, "there is no such file or folder: check the path");

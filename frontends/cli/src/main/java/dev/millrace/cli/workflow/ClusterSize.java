@@ -37,7 +37,7 @@ record ClusterSize(List<Resources> workers) {
 
   /// Returns the default memory for a step that declares none: its cores times the memory per core
   /// that every worker can provide, and at least the usual task limit.
-  long memoryShare(int milliCores) {
+  long defaultMemoryBytes(int milliCores) {
     long perMilliCore =
         workers.stream().mapToLong(one -> one.memoryBytes() / one.milliCores()).min().orElseThrow();
     return Math.max(
@@ -48,9 +48,9 @@ record ClusterSize(List<Resources> workers) {
   /// the size of the largest worker instead of being refused, because Docker also runs a container
   /// whose limits exceed its machine.
   Resources fit(Resources demand) {
-    Resources most = workers.stream().anyMatch(one -> one.holds(demand)) ? demand : largest();
+    Resources limit = workers.stream().anyMatch(one -> one.holds(demand)) ? demand : largest();
     return new Resources(
-        Math.max(SMALLEST.memoryBytes(), Math.min(demand.memoryBytes(), most.memoryBytes())),
-        Math.max(SMALLEST.milliCores(), Math.min(demand.milliCores(), most.milliCores())));
+        Math.max(SMALLEST.memoryBytes(), Math.min(demand.memoryBytes(), limit.memoryBytes())),
+        Math.max(SMALLEST.milliCores(), Math.min(demand.milliCores(), limit.milliCores())));
   }
 }

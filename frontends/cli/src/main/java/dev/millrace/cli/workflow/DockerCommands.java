@@ -294,7 +294,8 @@ final class DockerCommands {
   static String format(String template, Map<String, Object> fields) {
     String plain = PRINTF.matcher(template).replaceAll(DockerCommands::expandPrintf);
     if (FIELD.matcher(plain).replaceAll("").contains("{{") || plain.startsWith("table")) {
-      throw DockerRun.wrong("--format", template, "only fields are supported: use {{.NAME}}");
+      throw DockerRun.invalidOption(
+          "--format", template, "only fields are supported: use {{.NAME}}");
     }
     return FIELD
         .matcher(plain.equals("json") ? "{{json .}}" : plain)
@@ -306,7 +307,8 @@ final class DockerCommands {
             }
           }
           if (value == null) {
-            throw DockerRun.wrong("--format", template, "there is no such field: remove it");
+            throw DockerRun.invalidOption(
+                "--format", template, "there is no such field: remove it");
           }
           return Matcher.quoteReplacement(match.group(1) == null ? value.toString() : json(value));
         });

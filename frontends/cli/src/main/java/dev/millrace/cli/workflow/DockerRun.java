@@ -101,7 +101,7 @@ final class DockerRun {
       throw MillraceException.invalid("run: no image was given: add one after the options");
     }
     if (!parsed.value("--runtime").orElse("runc").matches("runc|crun")) {
-      throw wrong("--runtime", parsed.value("--runtime").orElseThrow(), NO_GPUS);
+      throw invalidOption("--runtime", parsed.value("--runtime").orElseThrow(), NO_GPUS);
     }
     var request = new ContainerRequest(words.getFirst(), words.subList(1, words.size()));
     for (String file : parsed.values("--env-file")) {
@@ -112,15 +112,15 @@ final class DockerRun {
     parsed.values("--mount").forEach(text -> addMount(request, text, directory));
     parsed
         .values("--tmpfs")
-        .forEach(text -> request.temporaryDirectories.add(target(text.split(":", 2)[0])));
+        .forEach(text -> request.temporaryDirectories.add(containerPath(text.split(":", 2)[0])));
     request.entrypoint = parsed.value("--entrypoint").map(DockerRun::entrypoint);
-    request.workingDirectory = parsed.value("--workdir").map(DockerRun::target).orElse("");
+    request.workingDirectory = parsed.value("--workdir").map(DockerRun::containerPath).orElse("");
     request.name = parsed.value("--name");
     request.idFile = parsed.value("--cidfile").map(directory::resolve);
     request.cores = cores(parsed);
     request.memoryBytes =
         memory(parsed, "--memory").or(() -> memory(parsed, "--memory-reservation"));
-    request.processes = positive(parsed, "--pids-limit").map(Double::intValue);
+    request.processes = positiveNumber(parsed, "--pids-limit").map(Double::intValue);
     request.readsInput = parsed.flag("--interactive");
     request.removeAfterExit = parsed.flag("--rm");
     request.mayPull = !parsed.value("--pull").equals(Optional.of("never"));
@@ -142,7 +142,8 @@ final class DockerRun {
       String file, Path directory, Function<Path, Optional<String>> files) {
     return files
         .apply(directory.resolve(file))
-        .orElseThrow(() -> wrong("--env-file", file, "there is no such file: check the path"))
+        .orElseThrow(
+            () -> invalidOption("--env-file", file, "there is no such file: check the path"))
         .lines()
         .map(String::stripLeading)
         .filter(line -> !line.isEmpty() && !line.startsWith("#"))
@@ -155,7 +156,7 @@ final class DockerRun {
     String[] parts = text.split("=", 2);
     String value = parts.length == 2 ? parts[1] : variables.get(text);
     if (parts[0].isEmpty()) {
-      throw wrong("--env", text, "the variable has no name: use NAME=VALUE");
+      throw invalidOption("--env", text, "the variable has no name: use NAME=VALUE");
     } else if (value == null) {
       request.variables.remove(text);
     } else {
@@ -166,24 +167,26 @@ final class DockerRun {
   private static void addVolume(ContainerRequest request, String text, Path directory) {
     String[] parts = text.split(":", -1);
     if (parts.length == 1) {
-      request.temporaryDirectories.add(target(text));
+      request.temporaryDirectories.add(containerPath(text));
       return;
     }
     if (parts.length > 3) {
-      throw wrong("--volume", text, "too many colons: use --mount for a path that contains one");
+      throw invalidOption(
+          "--volume", text, "too many colons: use --mount for a path that contains one");
     }
     if (!parts[0].startsWith("/") && !parts[0].startsWith(".")) {
       throw namedVolume(text);
     }
     boolean writable = parts.length == 2 || isWritable(parts[2], text);
-    request.volumes.add(new Volume(directory.resolve(parts[0]), target(parts[1]), writable, false));
+    request.volumes.add(
+        new Volume(directory.resolve(parts[0]), containerPath(parts[1]), writable, false));
   }
 
   /// Interprets the options after a volume's second colon.
   static boolean isWritable(String options, String volume) {
     List<String> all = List.of(options.split(",", -1));
     if (!all.stream().allMatch(one -> one.equals("ro") || HARMLESS_VOLUME_OPTIONS.contains(one))) {
-      throw wrong("bind", volume, "unknown mount option: use ro or rw");
+      throw invalidOption("bind", volume, "unknown mount option: use ro or rw");
     }
     return !all.contains("ro");
   }
@@ -200,11 +203,11 @@ final class DockerRun {
             case "readonly", "ro" -> "readonly";
             case "rw", "readwrite" -> "writable";
             case "consistency", "bind-propagation", "relabel", "tmpfs-size", "tmpfs-mode" -> "";
-            default -> throw wrong("--mount", field, "unknown field: remove it");
+            default -> throw invalidOption("--mount", field, "unknown field: remove it");
           };
       fields.put(name, parts.length == 2 ? parts[1] : "true");
     }
-    String target = target(fields.getOrDefault("target", ""));
+    String target = containerPath(fields.getOrDefault("target", ""));
     String type = fields.getOrDefault("type", "volume");
     String source = fields.getOrDefault("source", "");
     if (type.equals("bind") && !source.isEmpty()) {
@@ -240,9 +243,10 @@ final class DockerRun {
   }
 
   /// Checks and normalizes a path in the container.
-  static String target(String path) {
+  static String containerPath(String path) {
     if (!path.startsWith("/")) {
-      throw wrong("path", path, "a path in the container must be absolute: begin it with /");
+      throw invalidOption(
+          "path", path, "a path in the container must be absolute: begin it with /");
     }
     return Path.of(path).normalize().toString();
   }
@@ -250,19 +254,20 @@ final class DockerRun {
   /// Returns the number of cores from the first of `--cpus`, `--cpu-quota`, `--cpuset-cpus` and
   /// `--cpu-shares` that is given. Nextflow expresses cores as CPU shares, 1,024 for each.
   private static Optional<Double> cores(ToolOptions.Parsed parsed) {
-    double period = positive(parsed, "--cpu-period").orElse(DEFAULT_PERIOD_MICROS);
-    return positive(parsed, "--cpus")
-        .or(() -> positive(parsed, "--cpu-quota").map(quota -> quota / period))
+    double period = positiveNumber(parsed, "--cpu-period").orElse(DEFAULT_PERIOD_MICROS);
+    return positiveNumber(parsed, "--cpus")
+        .or(() -> positiveNumber(parsed, "--cpu-quota").map(quota -> quota / period))
         .or(() -> parsed.value("--cpuset-cpus").map(DockerRun::countCores))
         .or(() ->
-            positive(parsed, "--cpu-shares").map(shares -> Math.max(1, shares / SHARES_PER_CORE)));
+            positiveNumber(parsed, "--cpu-shares")
+                .map(shares -> Math.max(1, shares / SHARES_PER_CORE)));
   }
 
   private static double countCores(String list) {
     int count = 0;
     for (String range : list.split(",", -1)) {
       if (!range.matches("\\d{1,4}(-\\d{1,4})?")) {
-        throw wrong("--cpuset-cpus", list, "invalid list: use a form such as 0-3,6");
+        throw invalidOption("--cpuset-cpus", list, "invalid list: use a form such as 0-3,6");
       }
       String[] ends = range.split("-", -1);
       count += Math.abs(Integer.parseInt(ends[ends.length - 1]) - Integer.parseInt(ends[0])) + 1;
@@ -272,12 +277,12 @@ final class DockerRun {
 
   /// Parses a numeric option. Returns empty if it is absent or not positive, because Docker treats
   /// 0 and -1 as no limit.
-  static Optional<Double> positive(ToolOptions.Parsed parsed, String option) {
+  static Optional<Double> positiveNumber(ToolOptions.Parsed parsed, String option) {
     return parsed
         .value(option)
         .map(text -> {
           if (!text.matches("-?(\\d{1,9}(\\.\\d*)?|\\.\\d+)")) {
-            throw wrong(option, text, "invalid number: use one such as 2");
+            throw invalidOption(option, text, "invalid number: use one such as 2");
           }
           return Double.valueOf(text);
         })
@@ -290,7 +295,7 @@ final class DockerRun {
         .map(text -> {
           Matcher size = SIZE.matcher(text.toLowerCase(Locale.ROOT));
           if (!size.matches()) {
-            throw wrong(option, text, "invalid size: use one such as 512m or 2g");
+            throw invalidOption(option, text, "invalid size: use one such as 512m or 2g");
           }
           int power = size.group(2).isEmpty() ? 0 : "kmgt".indexOf(size.group(2)) + 1;
           return (long) Math.scalb(new BigDecimal(size.group(1)).doubleValue(), 10 * power);
@@ -298,7 +303,7 @@ final class DockerRun {
         .filter(bytes -> bytes > 0);
   }
 
-  static MillraceException wrong(String what, String text, String reason) {
+  static MillraceException invalidOption(String what, String text, String reason) {
     return MillraceException.invalid("%s '%s': %s".formatted(what, Text.printable(text), reason));
   }
 }

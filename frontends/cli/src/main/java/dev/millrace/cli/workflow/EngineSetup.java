@@ -51,7 +51,7 @@ final class EngineSetup {
   /// The engine's environment.
   Map<String, String> variables(Map<String, String> inherited) {
     Map<String, String> all = new HashMap<>(inherited);
-    all.merge("PATH", standIns.bin().toString(), (old, first) -> first + ":" + old);
+    all.merge("PATH", standIns.binFolder().toString(), (old, first) -> first + ":" + old);
     all.put(RUN_VARIABLE, run.id());
     all.put("MILLRACE_WORKFLOW_CORES", Integer.toString(cores));
     all.put("MILLRACE_WORKFLOW_MEMORY", Long.toString(memoryBytes));

@@ -50,7 +50,7 @@ final class NextflowTasks {
     Path file = folder.root().resolve(inner);
     if (file.endsWith(".command.begin")) {
       try {
-        in(file.resolveSibling(""))
+        taskIn(file.resolveSibling(""))
             .filter(task -> !task.inContainer())
             .ifPresent(task -> localSteps.accept(task.name()));
       } catch (MillraceException | Errno.ErrnoException _) {
@@ -65,11 +65,11 @@ final class NextflowTasks {
   Optional<Task> of(ContainerRequest request) {
     return Optional.ofNullable(request.variables.get(FOLDER_VARIABLE))
         .filter(path -> path.startsWith("/"))
-        .flatMap(path -> in(Path.of(path)));
+        .flatMap(path -> taskIn(Path.of(path)));
   }
 
   /// The task that works in a folder.
-  Optional<Task> in(Path taskFolder) {
+  Optional<Task> taskIn(Path taskFolder) {
     return tasks.computeIfAbsent(
         taskFolder,
         _ -> folder.readText(taskFolder.resolve(".command.run")).map(NextflowTasks::parse));

@@ -105,14 +105,14 @@ final class SingularityCommands {
     String source = words.getLast();
     var _ = images.findOrPull(source);
     String last = source.substring(source.lastIndexOf('/') + 1);
-    String usualName = (last.contains(":") ? last.replace(':', '_') : last + "_latest") + ".sif";
+    String defaultName = (last.contains(":") ? last.replace(':', '_') : last + "_latest") + ".sif";
     Path file =
         call.workingDirectory()
             .resolve(parsed.value("--dir").orElse(""))
             .resolve(
-                parsed.value("--name").orElse(words.size() > 1 ? words.getFirst() : usualName));
+                parsed.value("--name").orElse(words.size() > 1 ? words.getFirst() : defaultName));
     if (!parsed.flag("--force") && folder.kind(folder.resolve(file)).isPresent()) {
-      throw DockerRun.wrong("file", file.toString(), "it already exists: add --force");
+      throw DockerRun.invalidOption("file", file.toString(), "it already exists: add --force");
     }
     folder.writeText(file, PLACEHOLDER + source + "\n");
   }
@@ -154,7 +154,7 @@ final class SingularityCommands {
     addVolumes(request, parsed, call);
     // Snakemake passes a rule's threads only in this variable.
     request.cores =
-        DockerRun.positive(parsed, "--cpus")
+        DockerRun.positiveNumber(parsed, "--cpus")
             .or(() ->
                 Optional.ofNullable(call.variables().get("OMP_NUM_THREADS"))
                     .filter(text -> text.matches("[1-9]\\d{0,3}"))
@@ -202,7 +202,7 @@ final class SingularityCommands {
   static String assignment(String line) {
     Matcher parts = ASSIGNMENT.matcher(line);
     if (!parts.matches()) {
-      throw DockerRun.wrong(
+      throw DockerRun.invalidOption(
           "--env-file", line, "the line would need a shell: write it as NAME='VALUE'");
     }
     return parts.group(1) + parts.group(2).replaceAll("^['\"]|['\"]$", "");
@@ -243,7 +243,9 @@ final class SingularityCommands {
     if (!contained && folder.contains(directory)) {
       request.workingDirectory = directory.toString();
     }
-    parsed.value("--pwd").ifPresent(path -> request.workingDirectory = DockerRun.target(path));
+    parsed
+        .value("--pwd")
+        .ifPresent(path -> request.workingDirectory = DockerRun.containerPath(path));
     // As with other variables, those of the user's shell describe this PC, and are left out.
     Stream<String> boundByVariables =
         call.variables().entrySet().stream()
@@ -257,7 +259,7 @@ final class SingularityCommands {
     parsed.values("--mount").forEach(text -> DockerRun.addMount(request, text, directory));
     parsed.values("--scratch").stream()
         .flatMap(text -> DockerRun.csv(text).stream())
-        .forEach(path -> request.temporaryDirectories.add(DockerRun.target(path)));
+        .forEach(path -> request.temporaryDirectories.add(DockerRun.containerPath(path)));
   }
 
   /// Parses `SOURCE[:TARGET[:OPTIONS]]`.
@@ -266,7 +268,8 @@ final class SingularityCommands {
     Path source = directory.resolve(parts[0]);
     return new Volume(
         source,
-        DockerRun.target(parts.length > 1 && !parts[1].isEmpty() ? parts[1] : source.toString()),
+        DockerRun.containerPath(
+            parts.length > 1 && !parts[1].isEmpty() ? parts[1] : source.toString()),
         parts.length < 3 || DockerRun.isWritable(parts[2], text),
         true);
   }

@@ -66,7 +66,7 @@ final class StandIns implements AutoCloseable {
     for (String tool : TOOLS) {
       Files.setPosixFilePermissions(write("bin/" + tool, resource("stand-in.sh")), ownerOnly);
     }
-    if (!Files.isExecutable(bin().resolve(LOCAL_STEP))) {
+    if (!Files.isExecutable(binFolder().resolve(LOCAL_STEP))) {
       // Without executable stand-ins, the workflow engine would silently use the real Docker, or
       // none.
       throw new IOException("programs can't be run from this file system");
@@ -89,7 +89,7 @@ final class StandIns implements AutoCloseable {
   }
 
   /// The folder that has to come first on the engine's `PATH`.
-  Path bin() {
+  Path binFolder() {
     return folder.resolve("bin");
   }
 

@@ -46,7 +46,7 @@ final class StepClient {
     this.steps = new Steps(millrace.jobs(), millrace.files());
   }
 
-  int submitted() {
+  int submittedCount() {
     return submitted.size();
   }
 
@@ -54,9 +54,9 @@ final class StepClient {
   /// that a lost response doesn't run the step twice.
   JobId submit(Step step, ObjectRef image, TaskLimits limits, List<ObjectRef> likelyInputs) {
     AtomicBoolean uncertain = new AtomicBoolean();
-    return repeat(() -> {
+    return withRetries(() -> {
       try {
-        Optional<JobId> accepted = uncertain.get() ? adopt(step) : Optional.empty();
+        Optional<JobId> accepted = uncertain.get() ? findAlreadyAccepted(step) : Optional.empty();
         JobId id =
             accepted.orElseGet(() -> steps.submit(step, image, limits, likelyInputs).job().id());
         submitted.add(id);
@@ -68,7 +68,7 @@ final class StepClient {
     });
   }
 
-  private Optional<JobId> adopt(Step step) {
+  private Optional<JobId> findAlreadyAccepted(Step step) {
     return steps
         .ofRun(step.run())
         .map(JobProgress::job)
@@ -90,26 +90,26 @@ final class StepClient {
   }
 
   JobInfo await(JobId id) {
-    return repeat(() -> steps.await(id));
+    return withRetries(() -> steps.await(id));
   }
 
   /// Waits for a step, and copies its streams. See [Steps#follow].
   JobInfo follow(JobId id, OutputStream out, OutputStream err, boolean liveOut) {
     var onceOut = new WriteOnce(out);
     var onceErr = new WriteOnce(err);
-    return repeat(() -> steps.follow(id, onceOut.rewind(), onceErr.rewind(), liveOut));
+    return withRetries(() -> steps.follow(id, onceOut.rewind(), onceErr.rewind(), liveOut));
   }
 
   void download(ObjectRef file, OutputStream sink) {
     var once = new WriteOnce(sink);
-    var _ = repeat(() -> millrace.files().get(file, ByteRange.whole(), once.rewind()));
+    var _ = withRetries(() -> millrace.files().get(file, ByteRange.whole(), once.rewind()));
   }
 
   void cancel(JobId id) {
-    var _ = repeat(() -> millrace.jobs().cancel(id));
+    var _ = withRetries(() -> millrace.jobs().cancel(id));
   }
 
-  private <T> T repeat(Supplier<T> call) {
+  private <T> T withRetries(Supplier<T> call) {
     return retry.run(e -> e.code().isOutage() || e.code() == ErrorCode.BUSY, call);
   }
 
@@ -130,8 +130,8 @@ final class StepClient {
 
     @Override
     public void write(byte[] source, int offset, int length) throws IOException {
-      int known = Math.clamp(written - position, 0, length);
-      sink.write(source, offset + known, length - known);
+      int alreadyWritten = Math.clamp(written - position, 0, length);
+      sink.write(source, offset + alreadyWritten, length - alreadyWritten);
       position += length;
       written = Math.max(written, position);
     }

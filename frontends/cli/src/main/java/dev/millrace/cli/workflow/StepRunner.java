@@ -85,8 +85,8 @@ final class StepRunner {
   }
 
   /// How many steps this run has submitted.
-  int submitted() {
-    return steps.submitted();
+  int submittedCount() {
+    return steps.submittedCount();
   }
 
   /// Runs a container, and returns its exit status once its changes are visible in the mount.
@@ -118,7 +118,8 @@ final class StepRunner {
 
   private void writeId(Path file, Container container) {
     if (folder.kind(folder.resolve(file)).isPresent()) {
-      throw DockerRun.wrong("--cidfile", file.toString(), "the file already exists: delete it");
+      throw DockerRun.invalidOption(
+          "--cidfile", file.toString(), "the file already exists: delete it");
     }
     folder.writeText(file, container.id());
   }
@@ -133,7 +134,8 @@ final class StepRunner {
     }
     return images
         .find(name)
-        .orElseThrow(() -> DockerRun.wrong("image", name, "it isn't stored: remove --pull=never"));
+        .orElseThrow(
+            () -> DockerRun.invalidOption("image", name, "it isn't stored: remove --pull=never"));
   }
 
   private Step step(ContainerRequest request, ImageSettings image, StandInCall call) {
@@ -142,7 +144,7 @@ final class StepRunner {
     variables.putAll(run.variables());
     variables.putAll(request.variables);
     Stream.concat(request.arguments.stream(), variables.values().stream())
-        .filter(RawText::isIn)
+        .filter(RawText::hasInvalidUtf8)
         .findAny()
         .ifPresent(text -> {
           throw MillraceException.invalid(
@@ -177,7 +179,7 @@ final class StepRunner {
             .toList();
     folder
         .tree()
-        .sync()
+        .treeSync()
         .storeOpenFiles(
             MAX_OPEN_FILE_BYTES,
             path ->
@@ -233,19 +235,20 @@ final class StepRunner {
 
   private TaskLimits limits(ContainerRequest request) {
     int milliCores = (int) Math.ceil(request.cores.orElse(1.0) * Resources.ONE_CORE);
-    long usual = run.memoryBytes().orElse(run.cluster().memoryShare(milliCores));
+    long defaultMemoryBytes =
+        run.memoryBytes().orElse(run.cluster().defaultMemoryBytes(milliCores));
     long memoryBytes =
         request
             .memoryBytes
-            .map(bytes -> isMemoryMinimum(request) ? Math.max(bytes, usual) : bytes)
-            .orElse(usual);
+            .map(bytes -> isMemoryMinimum(request) ? Math.max(bytes, defaultMemoryBytes) : bytes)
+            .orElse(defaultMemoryBytes);
     Resources granted = run.cluster().fit(new Resources(memoryBytes, milliCores));
     TaskLimits limits = Step.limits(granted.milliCores(), granted.memoryBytes());
     return new TaskLimits(
         limits.memoryBytes(),
         request
             .processes
-            .map(most -> Math.min(most, limits.processes()))
+            .map(requested -> Math.min(requested, limits.processes()))
             .orElse(limits.processes()),
         limits.milliCores(),
         limits.scratchBytes(),
@@ -297,7 +300,7 @@ final class StepRunner {
     String prefix = folder.stored().path();
     folder
         .tree()
-        .sync()
+        .treeSync()
         .refresh(
             changedKeys.stream()
                 .map(key -> key.startsWith(prefix) ? key.substring(prefix.length()) : "")
@@ -311,7 +314,11 @@ final class StepRunner {
       // If both streams go to one file, they have to share its offset.
       boolean shared =
           result.stderrBytes() > 0 && call.output().target().equals(call.errorOutput().target());
-      if (!shared && folder.tree().sync().fill(folder.inner(file), StepResult.stdout(id))) {
+      if (!shared
+          && folder
+              .tree()
+              .treeSync()
+              .fillEmptyFile(folder.relativePath(file), StepResult.stdout(id))) {
         call.skipOutput(result.stdoutBytes());
       } else {
         steps.download(StepResult.stdout(id), call.out());

@@ -37,7 +37,7 @@ final class ToolOptions {
     }
   }
 
-  private final Map<String, Option> known = new HashMap<>();
+  private final Map<String, Option> optionsByName = new HashMap<>();
   private final Map<String, String> refusalReasons = new HashMap<>();
 
   ToolOptions(String declarations) {
@@ -55,7 +55,7 @@ final class ToolOptions {
     for (String word : declarations.strip().split("\\s+", -1)) {
       String[] names = word.replace("=", "").split("\\|", -1);
       for (String name : names) {
-        known.put(name, new Option(names[0], word.endsWith("=")));
+        optionsByName.put(name, new Option(names[0], word.endsWith("=")));
       }
       declared.add(names[0]);
     }
@@ -125,7 +125,7 @@ final class ToolOptions {
   }
 
   private Option option(String name) {
-    Option option = known.get(name);
+    Option option = optionsByName.get(name);
     if (option == null) {
       throw new MillraceException(
           ErrorCode.UNSUPPORTED,

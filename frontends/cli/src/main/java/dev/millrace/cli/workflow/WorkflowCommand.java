@@ -83,7 +83,7 @@ public final class WorkflowCommand implements Command {
   public void run(Arguments arguments, Session session) {
     ObjectName stored = ObjectName.parse(arguments.word(0)).asFolder();
     List<String> command = arguments.words().subList(1, arguments.words().size());
-    command.forEach(word -> Syntax.requireText("argument", word));
+    command.forEach(word -> Syntax.requireValidUtf8("argument", word));
     if (session.json()) {
       throw new UsageException("--json can't be used, because the engine owns standard output");
     }
@@ -98,10 +98,10 @@ public final class WorkflowCommand implements Command {
               stored.bucket(),
               stored.path(),
               MOUNT_TIMEOUT,
-              MountCommand.scratch(session, point, true),
+              MountCommand.scratchFolder(session, point, true),
               Clock.system(),
               copied -> session.call(MoveOperations.NOTE_COPY, copied));
-      tree.sync().useStableFolderTimes();
+      tree.treeSync().useStableFolderTimes();
       if (tree.isEmpty()) {
         session.printNotice(Text.printable(stored.toString()) + " has no files yet");
       }
@@ -144,8 +144,8 @@ public final class WorkflowCommand implements Command {
       for (int i = 0; i < 20 && mount.hasOpenFiles(); i++) {
         Waits.pause("workflow", Duration.ofMillis(10));
       }
-      tree.sync().storeOpenFiles(Long.MAX_VALUE, _ -> true);
-      for (String lost : tree.unsaved()) {
+      tree.treeSync().storeOpenFiles(Long.MAX_VALUE, _ -> true);
+      for (String lost : tree.unsavedFileNames()) {
         session.report(ErrorCode.IO_ERROR, lost + ": its changes were not saved: write it again");
       }
     }
@@ -154,10 +154,10 @@ public final class WorkflowCommand implements Command {
 
   private static String summary(WorkflowRun workflow, RunSettings run) {
     String local =
-        workflow.localSteps() == 0 ? "" : ", and " + workflow.localSteps() + " on this PC";
-    if (workflow.clusterSteps() > 0) {
+        workflow.localStepCount() == 0 ? "" : ", and " + workflow.localStepCount() + " on this PC";
+    if (workflow.clusterStepCount() > 0) {
       return "%s ran on the cluster%s: see 'millrace jobs --run %s'"
-          .formatted(Printable.count(workflow.clusterSteps(), "step"), local, run.id());
+          .formatted(Printable.count(workflow.clusterStepCount(), "step"), local, run.id());
     }
     return "no step ran on the cluster"
         + local
@@ -208,12 +208,12 @@ public final class WorkflowCommand implements Command {
             .format(Instant.ofEpochMilli(Clock.system().currentMillis()).atZone(session.zone()));
     return "%s-%s-%s"
         .formatted(
-            plain(program.substring(program.lastIndexOf('/') + 1)),
+            sanitizeName(program.substring(program.lastIndexOf('/') + 1)),
             time,
             HexFormat.of().toHexDigits((short) new SecureRandom().nextInt()));
   }
 
-  private static String plain(String text) {
+  private static String sanitizeName(String text) {
     String plain = text.replaceAll("[^A-Za-z0-9._]+", "-").replaceAll("^-|-$", "");
     return plain.substring(0, Math.min(MAX_NAME_CHARS, plain.length()));
   }
@@ -229,14 +229,16 @@ public final class WorkflowCommand implements Command {
             .orElseThrow(() -> new UsageException("neither XDG_STATE_HOME nor HOME is set"));
     byte[] identity = Digests.sha256().digest((session.home() + "\0" + stored).getBytes(UTF_8));
     String name =
-        plain(stored.bucket() + "/" + stored.path()) + "-" + Text.hex(identity).substring(0, 8);
-    return usable(
+        sanitizeName(stored.bucket() + "/" + stored.path())
+            + "-"
+            + Text.hex(identity).substring(0, 8);
+    return requireShellSafe(
         new MountPoint(base.resolve("millrace/workflows").resolve(name)).path(), "XDG_STATE_HOME");
   }
 
   /// Fails if a path contains spaces or special characters, because engines put these paths into
   /// shell commands and lists without quoting them.
-  private static Path usable(Path folder, String setting) {
+  private static Path requireShellSafe(Path folder, String setting) {
     if (!folder.toString().matches("[\\p{L}\\p{N}_./@+-]+")) {
       throw MillraceException.invalid(
           "%s: engines can't handle spaces or special characters in this path: choose another with %s"
@@ -249,7 +251,7 @@ public final class WorkflowCommand implements Command {
       throws IOException {
     Optional<Path> chosen = arguments.value(MOUNT_POINT).map(session::path);
     MountPoint point = new MountPoint(chosen.orElse(state.resolve("mount")));
-    usable(point.path(), MOUNT_POINT);
+    requireShellSafe(point.path(), MOUNT_POINT);
     point.removeDeadMount();
     if (point.mounted()) {
       throw new MillraceException(

@@ -42,12 +42,12 @@ record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
 
   /// Converts an absolute path inside the mount to a path relative to the mount point, as `tree`
   /// expects it.
-  String inner(Path real) {
+  String relativePath(Path real) {
     return root.relativize(real).toString();
   }
 
   String key(Path real) {
-    return stored.path() + inner(real);
+    return stored.path() + relativePath(real);
   }
 
   /// Follows all symbolic links in an absolute path, as far as it exists.
@@ -78,7 +78,7 @@ record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
   Optional<Entry.Kind> kind(Path real) {
     if (contains(real)) {
       try {
-        return Optional.of(tree.kind(inner(real)));
+        return Optional.of(tree.kind(relativePath(real)));
       } catch (Errno.ErrnoException _) {
         return Optional.empty();
       }
@@ -98,7 +98,7 @@ record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
   Path linkTarget(Path link) {
     try {
       return contains(link)
-          ? Path.of(new String(tree.readLink(inner(link)), UTF_8))
+          ? Path.of(new String(tree.readLink(relativePath(link)), UTF_8))
           : Files.readSymbolicLink(link);
     } catch (IOException e) {
       throw LocalErrors.reading(link, e);
@@ -108,7 +108,7 @@ record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
   /// The symbolic links at any depth in a folder inside the mount.
   List<Path> linksIn(Path folder) {
     List<Path> links = new ArrayList<>();
-    tree.list(inner(folder))
+    tree.list(relativePath(folder))
         .forEach((name, kind) -> {
           if (kind == Entry.Kind.LINK) {
             links.add(folder.resolve(name));
@@ -124,7 +124,7 @@ record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
     return switch (kind(real).orElse(null)) {
       case FILE -> List.of(real);
       case FOLDER ->
-          tree.list(inner(real)).entrySet().stream()
+          tree.list(relativePath(real)).entrySet().stream()
               .filter(entry -> entry.getValue() == Entry.Kind.FILE)
               .map(entry -> real.resolve(entry.getKey()))
               .toList();
@@ -137,7 +137,7 @@ record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
       return false;
     }
     if (contains(real)) {
-      return tree.list(inner(real)).isEmpty();
+      return tree.list(relativePath(real)).isEmpty();
     }
     try (var names = Files.list(real)) {
       return names.findAny().isEmpty();
@@ -153,7 +153,7 @@ record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
       return Optional.empty();
     }
     if (contains(real)) {
-      try (FileTree.Handle file = tree.openToRead(inner(real))) {
+      try (FileTree.Handle file = tree.openToRead(relativePath(real))) {
         var bytes = ByteBuffer.allocate((int) Math.min(file.stat().sizeBytes(), MAX_TEXT_BYTES));
         file.read(bytes, 0);
         return Optional.of(UTF_8.decode(bytes.flip()).toString());
@@ -172,8 +172,8 @@ record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
     if (contains(real)) {
       try (FileTree.Handle file =
           kind(real).isPresent()
-              ? tree.openToWrite(inner(real), true)
-              : tree.create(inner(real), 0644)) {
+              ? tree.openToWrite(relativePath(real), true)
+              : tree.create(relativePath(real), 0644)) {
         file.write(UTF_8.encode(text), 0);
         file.sync();
       }

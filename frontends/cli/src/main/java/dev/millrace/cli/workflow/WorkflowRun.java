@@ -65,11 +65,11 @@ final class WorkflowRun {
   }
 
   /// Runs the engine, and returns its exit status when none of its steps is running any more.
-  int run(List<String> typed) throws IOException {
+  int run(List<String> engineCommand) throws IOException {
     standIns.serve(this::handle);
     List<String> command = new ArrayList<>(LAUNCHER);
     command.add(mount.toString());
-    command.addAll(setup.command(typed));
+    command.addAll(setup.command(engineCommand));
     var builder = new ProcessBuilder(command).inheritIO();
     builder.environment().clear();
     builder.environment().putAll(variables);
@@ -78,8 +78,8 @@ final class WorkflowRun {
     var processes = new EngineProcesses(engine, run.id());
     Runnable terminate = () -> interrupt(processes, Containers.TERMINATED);
     var interrupts = session.terminal().interrupts();
-    try (var _ = interrupts.insteadOfNext(() -> interrupt(processes, INTERRUPTED));
-        var _ = interrupts.insteadOfTermination(terminate);
+    try (var _ = interrupts.interceptNextCtrlC(() -> interrupt(processes, INTERRUPTED));
+        var _ = interrupts.interceptNextTermination(terminate);
         var _ = interrupts.on(() -> kill(processes))) {
       Waits.uninterrupted(engine::waitFor);
       stopSteps().forEach(container -> container.exit().join());
@@ -160,12 +160,12 @@ final class WorkflowRun {
         : "enable containers in the pipeline, or add --default-image";
   }
 
-  int clusterSteps() {
-    return steps.submitted();
+  int clusterStepCount() {
+    return steps.submittedCount();
   }
 
   /// The steps that are known to have run on this PC.
-  int localSteps() {
+  int localStepCount() {
     return localSteps.get();
   }
 }

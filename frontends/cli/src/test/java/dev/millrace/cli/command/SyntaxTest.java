@@ -102,7 +102,7 @@ final class SyntaxTest {
 
   @Test
   void thePageFitsAndExplainsAll() {
-    String page = PageText.of(syntax().page(), Syntax.common());
+    String page = PageText.of(syntax().page(), Syntax.commonOptionLines());
     assertThat(page).startsWith("Usage: millrace try [OPTION]… WORD…\nTries things\n\n");
     assertThat(page)
         .contains("\n  -o, --output=OUT  Where to; a long explanation")

@@ -185,7 +185,7 @@ final class OtherPlatformsTest {
               Optional.of(Instant.ofEpochSecond(9, nanos)),
               Optional.of(0755),
               false);
-      assertThat(local.attributesLike(stored).equals(stored)).isEqualTo(nanos / 100 == 12);
+      assertThat(local.attributesComparableTo(stored).equals(stored)).isEqualTo(nanos / 100 == 12);
     }
   }
 

@@ -54,7 +54,7 @@ final class InputsTest {
   @Test
   void ofAPathThatIsTooLongForAKeyTheLastNamesAreKept() {
     String deep = "/folder".repeat(300);
-    assertThat(UploadedInputKey.name(UploadedInputKey.of("id", Path.of(deep + "/file"))))
+    assertThat(UploadedInputKey.localPathOf(UploadedInputKey.of("id", Path.of(deep + "/file"))))
         .endsWith("/folder/file")
         .startsWith("/folder/")
         .hasSizeBetween(1000 - 64, 1022 - 64);

@@ -89,8 +89,8 @@ final class JobViewTest {
     JobProgress progress = shell.millrace.jobs.progress(JobId.parse(detached()));
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     try (Progress line = new Progress("run", err, new Progress.Style(true, false, 80))) {
-      line.facts(JobText.progressDetails(progress, progress.spread().orElseThrow()));
-      line.at(45, 100, "");
+      line.setDetails(JobText.progressDetails(progress, progress.spread().orElseThrow()));
+      line.update(45, 100, "");
     }
     assertThat(err.toString(UTF_8))
         .contains("run  45%, 30.0 s (25.0 s to 41.0 s) left, 2 nodes, 4 slots, 75% local\n");
@@ -103,10 +103,10 @@ final class JobViewTest {
   void onATerminalTheLineIsPaddedAndEndsBeforeTheAnswer() throws IOException {
     ByteArrayOutputStream screen = new ByteArrayOutputStream();
     try (Progress line = new Progress("run", screen, new Progress.Style(true, true, 20))) {
-      line.facts(List.of("1 node"));
-      line.at(45, 100, "");
-      line.endingBefore(screen).write("answer\n".getBytes(UTF_8));
-      line.at(90, 100, "");
+      line.setDetails(List.of("1 node"));
+      line.update(45, 100, "");
+      line.closeBeforeWritesTo(screen).write("answer\n".getBytes(UTF_8));
+      line.update(90, 100, "");
     }
     assertThat(screen.toString(UTF_8))
         .contains("run  45%, 1 node    ", "\nanswer\n")

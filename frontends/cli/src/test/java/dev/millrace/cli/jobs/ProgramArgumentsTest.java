@@ -51,7 +51,7 @@ final class ProgramArgumentsTest {
 
   private static RunArguments sort(String program, String... words) {
     List<Option> options = OPTIONS.getOrDefault(program, List.of());
-    return ProgramArguments.sort(
+    return ProgramArguments.parse(
         List.of(words), new InstructionInfo(program, "", "", options.toArray(Option[]::new)));
   }
 

@@ -12,13 +12,13 @@ final class PartFilesTest {
   /// Another thread may have made the file, and is about to lock it.
   @Test
   void cleaningLeavesTheFilesOfThisProcessAlone(@TempDir Path folder) throws IOException {
-    Path own = Files.createFile(folder.resolve(PartFiles.name()));
+    Path own = Files.createFile(folder.resolve(PartFiles.newName()));
     Path abandoned = Files.createFile(folder.resolve(".millrace-0123456789abcdef.part"));
 
-    PartFiles.clean(folder);
+    PartFiles.deleteStale(folder);
 
     assertThat(own).exists();
     assertThat(abandoned).doesNotExist();
-    assertThat(PartFiles.isPart(PartFiles.name())).isTrue();
+    assertThat(PartFiles.isTemporaryName(PartFiles.newName())).isTrue();
   }
 }

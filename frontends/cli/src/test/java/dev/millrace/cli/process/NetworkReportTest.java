@@ -30,7 +30,7 @@ final class NetworkReportTest {
         lines.add(new Measured(all.get(from), all.get(to), result));
       }
     }
-    return new NetworkReport(machines, NetworkReport.storing(machines), lines).findings();
+    return new NetworkReport(machines, NetworkReport.storageMachines(machines), lines).findings();
   }
 
   private String name(int machine) {

@@ -122,6 +122,6 @@ final class DockerRunTest {
     assertThat(cluster.fit(wide)).isEqualTo(wide);
     assertThat(cluster.fit(new Resources(72 * ByteUnits.GIB, 12_000)))
         .isEqualTo(new Resources(64 * ByteUnits.GIB, 4000));
-    assertThat(cluster.memoryShare(3000)).isBetween(5 * ByteUnits.GIB, 6 * ByteUnits.GIB);
+    assertThat(cluster.defaultMemoryBytes(3000)).isBetween(5 * ByteUnits.GIB, 6 * ByteUnits.GIB);
   }
 }

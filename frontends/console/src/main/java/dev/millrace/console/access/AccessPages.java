@@ -65,7 +65,7 @@ public final class AccessPages {
   ///
   /// @param place the affected bucket or folder, or empty for all buckets
   /// @param accounts the accounts that lost permissions and still exist
-  public static void done(
+  public static void respondToRevocation(
       ConsoleRequest request,
       String message,
       Optional<String> place,

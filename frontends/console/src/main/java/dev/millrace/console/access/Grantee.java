@@ -62,7 +62,7 @@ public record Grantee(
 
   /// Returns the permissions that were granted on exactly this folder, and aren't also inherited
   /// from a parent folder.
-  public Set<Right> removableOn(Folder folder) {
+  public Set<Right> revocableRightsOn(Folder folder) {
     Set<Right> rights = rightsOn(folder);
     rights.removeAll(
         rights(

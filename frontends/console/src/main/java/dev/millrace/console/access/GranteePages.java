@@ -89,7 +89,7 @@ public final class GranteePages {
             .filter(it -> it.name().equals(request.form().text("preset")))
             .findFirst()
             .orElseThrow(() -> invalid("Select Viewer or Editor"));
-    Set<Right> rightsToRevoke = grantee.removableOn(folder);
+    Set<Right> rightsToRevoke = grantee.revocableRightsOn(folder);
     rightsToRevoke.removeIf(it -> it == Right.SHARE || preset.rights().contains(it));
     grantee.grant(request, folder, preset.rights());
     grantee.revoke(request, folder, rightsToRevoke);
@@ -127,8 +127,8 @@ public final class GranteePages {
   private static void remove(ConsoleRequest request) {
     Folder folder = Folder.parse(request.query().required("place"));
     Grantee grantee = Grantee.find(request, request.query().text("who"));
-    grantee.revoke(request, folder, grantee.removableOn(folder));
-    AccessPages.done(
+    grantee.revoke(request, folder, grantee.revocableRightsOn(folder));
+    AccessPages.respondToRevocation(
         request,
         "Removed " + grantee.label() + ".",
         Optional.of(folder.path()),

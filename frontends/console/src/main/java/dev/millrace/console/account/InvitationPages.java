@@ -19,8 +19,8 @@ public final class InvitationPages {
   private InvitationPages() {}
 
   static void addTo(Routes routes) {
-    routes.open("GET", "/invitation", InvitationPages::show);
-    routes.open("POST", "/invitation", InvitationPages::accept);
+    routes.addPublic("GET", "/invitation", InvitationPages::show);
+    routes.addPublic("POST", "/invitation", InvitationPages::accept);
   }
 
   private static void show(ConsoleRequest request) {
@@ -52,7 +52,7 @@ public final class InvitationPages {
           request
               .call(
                   AccountOperations.SIGN_IN,
-                  new AccountOperations.SignIn(name, password, SignInPages.browser(request)))
+                  new AccountOperations.SignIn(name, password, SignInPages.browserName(request)))
               .token());
       request.reload("/");
     } catch (MillraceException _) {

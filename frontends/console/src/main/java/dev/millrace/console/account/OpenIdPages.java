@@ -31,17 +31,17 @@ public final class OpenIdPages {
   private OpenIdPages() {}
 
   static void addTo(Routes routes) {
-    routes.open(
+    routes.addPublic(
         "GET",
         "/sign-in/openid",
         request ->
             runOrShowSignInError(
                 request, () -> begin(request, request.query().text("next"), true)));
-    routes.open(
+    routes.addPublic(
         "GET",
         "/sign-in/callback",
         request -> runOrShowSignInError(request, () -> finish(request)));
-    routes.open(
+    routes.addPublic(
         "GET",
         "/sign-in/openid-link",
         request -> request.fragment("account/openid-link", request.call(SignInOperations.METHODS)));
@@ -111,7 +111,7 @@ public final class OpenIdPages {
             query.text("state"),
             redirectUri(request),
             seed,
-            SignInPages.browser(request));
+            SignInPages.browserName(request));
     return request.call(SignInOperations.FINISH_OPEN_ID, apiRequest).token();
   }
 

@@ -47,7 +47,7 @@ public final class SecondFactorForms {
   static void addTo(Routes routes) {
     String path = "/account/second-factor";
     routes.get(path, request -> request.dialog("account/second-factor", ""));
-    routes.post(path, request -> enrol(request, SignInPages.request(request)));
+    routes.post(path, request -> enrol(request, SignInPages.readSignInForm(request)));
     routes.get(path + "/remove", request -> request.dialog("account/remove-second-factor", ""));
     routes.post(
         path + "/remove",
@@ -62,7 +62,7 @@ public final class SecondFactorForms {
   /// Signs the user in and calls `onSignedIn` to respond, or responds with the two-factor step that
   /// is still required.
   static void signIn(ConsoleRequest request, Runnable onSignedIn) {
-    AccountOperations.SignIn apiRequest = SignInPages.request(request);
+    AccountOperations.SignIn apiRequest = SignInPages.readSignInForm(request);
     try {
       request.beginSession(request.call(AccountOperations.SIGN_IN, apiRequest).token());
     } catch (MillraceException e) {

@@ -28,16 +28,16 @@ public final class SignInPages {
   private SignInPages() {}
 
   public static void addTo(Routes routes) {
-    routes.open("GET", "/first-run", SignInPages::showFirstRun);
-    routes.open("POST", "/first-run", SignInPages::firstRun);
-    routes.open("GET", "/sign-in", SignInPages::showSignIn);
-    routes.open(
+    routes.addPublic("GET", "/first-run", SignInPages::showFirstRun);
+    routes.addPublic("POST", "/first-run", SignInPages::firstRun);
+    routes.addPublic("GET", "/sign-in", SignInPages::showSignIn);
+    routes.addPublic(
         "POST",
         "/sign-in",
         request ->
             SecondFactorForms.signIn(
                 request, () -> request.reload(Url.local(request.form().text("next")))));
-    routes.open(
+    routes.addPublic(
         "POST",
         "/sign-in/again",
         request ->
@@ -46,7 +46,7 @@ public final class SignInPages {
                 () ->
                     request.done(
                         "Signed in. If you were submitting a form, submit it again.", "")));
-    routes.open("POST", "/sign-out", SignInPages::signOut);
+    routes.addPublic("POST", "/sign-out", SignInPages::signOut);
     OpenIdPages.addTo(routes);
     InvitationPages.addTo(routes);
     ApprovalPages.addTo(routes);
@@ -70,7 +70,7 @@ public final class SignInPages {
             form.text("code"),
             form.required("name").strip().toLowerCase(Locale.ROOT),
             newPassword(form),
-            browser(request));
+            browserName(request));
     request.beginSession(request.call(AccountOperations.FIRST_RUN, apiRequest).token());
     request.reload("/");
   }
@@ -119,10 +119,10 @@ public final class SignInPages {
   }
 
   /// Reads a submitted sign-in form.
-  static AccountOperations.SignIn request(ConsoleRequest request) {
+  static AccountOperations.SignIn readSignInForm(ConsoleRequest request) {
     Form form = confidentialForm(request);
     return new AccountOperations.SignIn(
-        form.required("name"), form.text("password"), browser(request), form.optional("code"));
+        form.required("name"), form.text("password"), browserName(request), form.optional("code"));
   }
 
   private static void signOut(ConsoleRequest request) {
@@ -161,7 +161,7 @@ public final class SignInPages {
 
   /// Returns a short name for a browser, such as `Firefox on Windows`. A user agent string also
   /// mentions the browsers that it derives from, so the order of the checks matters.
-  static Optional<String> browser(ConsoleRequest request) {
+  static Optional<String> browserName(ConsoleRequest request) {
     String agent = request.exchange().header("User-Agent").orElse("").replace("Edg/", "Edge/");
     String browser =
         firstContained(agent, "Edge", "Firefox", "Chrome", "Safari").orElse("A browser");

@@ -65,7 +65,7 @@ public final class AuditPages {
   /// Shows a page of the audit log. A search can return empty pages before it finds a match. They
   /// are skipped, so that they aren't mistaken for the final result.
   private static void show(ConsoleRequest request) {
-    ReadAudit apiRequest = request(request);
+    ReadAudit apiRequest = readFilter(request);
     AuditPage page = request.call(AuditOperations.READ_AUDIT, apiRequest);
     while (page.entries().isEmpty() && page.next().isPresent()) {
       page = request.call(AuditOperations.READ_AUDIT, apiRequest.following(page).orElseThrow());
@@ -78,7 +78,7 @@ public final class AuditPages {
   private static void export(ConsoleRequest request) {
     Stream<AuditEntry> entries =
         AuditOperations.entries(
-            request(request), it -> request.call(AuditOperations.READ_AUDIT, it));
+            readFilter(request), it -> request.call(AuditOperations.READ_AUDIT, it));
     request
         .exchange()
         .respond(
@@ -103,7 +103,7 @@ public final class AuditPages {
             });
   }
 
-  private static ReadAudit request(ConsoleRequest request) {
+  private static ReadAudit readFilter(ConsoleRequest request) {
     Form query = request.query();
     return new ReadAudit(
         query.optional("user").map(String::strip),

@@ -52,7 +52,7 @@ public final class GrantForms {
               request.call(revoke, rights) instanceof AccountOperations.Group group
                   ? group.members()
                   : List.of(rights.name());
-          AccessPages.done(
+          AccessPages.respondToRevocation(
               request,
               "Revoked the permissions.",
               Optional.of(rights.bucket() + "/" + rights.prefix()),

@@ -187,7 +187,7 @@ public final class PeoplePages {
 
   private static void remove(ConsoleRequest request) {
     request.call(AccountOperations.REMOVE_USER, new Named(request.path("name")));
-    AccessPages.done(
+    AccessPages.respondToRevocation(
         request,
         "Removed %s. The account’s files were kept.%s"
             .formatted(request.path("name"), stoppedRulesNote(request, request.path("name"))),

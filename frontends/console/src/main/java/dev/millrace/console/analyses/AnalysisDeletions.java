@@ -51,7 +51,7 @@ public final class AnalysisDeletions {
     ResultFolder result = ResultFolder.of(request);
     new Analyses(request.millrace(), VolunteerUse.NONE)
         .delete(result.bucket(), result.path().value());
-    request.done("Deleted the analysis", ListPages.home(result.bucket()));
+    request.done("Deleted the analysis", ListPages.defaultListUrl(result.bucket()));
   }
 
   private static void askForSelected(ConsoleRequest request) {

@@ -37,7 +37,7 @@ public final class AnalysisPlan {
 
   /// Matches answers that are safe to apply to every file, because they have no effect on files
   /// that don't raise the question.
-  private static final Pattern HARMLESS =
+  private static final Pattern SAFE_FOR_ALL_FILES =
       Pattern.compile("clock.format=(?:day|month)-first|clock.zone=.*");
 
   /// A recording, and how it would be read given the answers so far.
@@ -102,12 +102,14 @@ public final class AnalysisPlan {
     while (true) {
       Template template = recording.template(baseTemplate);
       for (String answer : answers) {
-        template = template.answer(setting(answer), value(answer));
+        template = template.withAnswer(setting(answer), value(answer));
       }
       try {
         TemplateProposal proposal = recording.propose(template, Layout.Depth.QUESTIONS);
         List<FormatQuestion> formatQuestions =
-            proposal.questions().isEmpty() ? lateQuestions(main, template) : proposal.questions();
+            proposal.questions().isEmpty()
+                ? questionsFromFailedAnalyses(main, template)
+                : proposal.questions();
         int before = answers.size();
         for (FormatQuestion question : formatQuestions) {
           questions
@@ -141,7 +143,7 @@ public final class AnalysisPlan {
 
   /// Returns the clock questions from the reports of earlier failed analyses. A clock jump deep
   /// inside a file is only found when the job reads the whole file.
-  private List<FormatQuestion> lateQuestions(StoredSource main, Template template) {
+  private List<FormatQuestion> questionsFromFailedAnalyses(StoredSource main, Template template) {
     boolean hasZone = template.clock().flatMap(Template.Timing::zone).isPresent();
     boolean hasTimeOfDayFormat =
         template.clock().flatMap(Template.Timing::format).orElse("").startsWith("time-of-day-");
@@ -172,22 +174,23 @@ public final class AnalysisPlan {
 
   /// Returns the template with all answers applied, under a new name. Answers that don't apply to
   /// every table are stored with the names of their files.
-  Template named(String name) {
-    Template template = baseTemplate.answer("name", name);
+  Template templateWithAnswers(String name) {
+    Template template = baseTemplate.withAnswer("name", name);
     List<String> answers =
         items.stream().flatMap(item -> item.answers().stream()).distinct().toList();
     for (String answer : answers) {
       List<Item> itemsWithAnswer =
           items.stream().filter(item -> item.answers().contains(answer)).toList();
-      boolean undisputed =
+      boolean isOnlyAnswerForSetting =
           answers.stream().filter(other -> setting(other).equals(setting(answer))).count() == 1;
       if (itemsWithAnswer.size() >= tables().count()
-          || (undisputed && HARMLESS.matcher(answer).matches())) {
-        template = template.answer(setting(answer), value(answer));
+          || (isOnlyAnswerForSetting && SAFE_FOR_ALL_FILES.matcher(answer).matches())) {
+        template = template.withAnswer(setting(answer), value(answer));
       } else {
         for (Item item : itemsWithAnswer) {
           template =
-              template.answer(new FileAnswer(shortestName(item), setting(answer), value(answer)));
+              template.withAnswer(
+                  new FileAnswer(shortestName(item), setting(answer), value(answer)));
         }
       }
     }
@@ -250,7 +253,8 @@ public final class AnalysisPlan {
     meanings.put("algorithm.lead=" + name, "ECG lead");
     baseTemplate
         .columns()
-        .forEach(sign -> meanings.put("columns." + name + "=" + sign.name(), sign.name()));
+        .forEach(vitalSign ->
+            meanings.put("columns." + name + "=" + vitalSign.name(), vitalSign.name()));
     meanings.put("columns." + name + "=" + Template.NONE, "Other numeric data");
     return meanings;
   }

@@ -75,10 +75,10 @@ public final class ChartData {
         value -> value == BeatLabel.EARLY.number() || value == BeatLabel.EARLY_OTHER_SHAPE.number();
     double seconds =
         beats
-            .next(seconds(request, "after"), isPremature)
+            .nextMatchingTime(seconds(request, "after"), isPremature)
             .orElseGet(() ->
                 beats
-                    .next(Double.NEGATIVE_INFINITY, isPremature)
+                    .nextMatchingTime(Double.NEGATIVE_INFINITY, isPremature)
                     .orElseThrow(
                         () -> invalid("chart: it has no premature beat: reload the page")));
     send(request, Double.toString(seconds));
@@ -111,7 +111,7 @@ public final class ChartData {
         "analyses/table",
         new Table(
             chart,
-            ChartGroup.isBeats(report, chart),
+            ChartGroup.isBeatChart(report, chart),
             Timeline.of(report.start()),
             new ChartView(view.widthSeconds(), inside)));
   }

@@ -37,9 +37,9 @@ public record ChartGroup(
   /// Returns the non-empty chart groups for one person: vital signs, waveforms and the ECG's heart
   /// rate.
   ///
-  /// @param leadingSigns the vital signs whose charts come first, in this order
+  /// @param leadingVitalSigns the vital signs whose charts come first, in this order
   static List<ChartGroup> of(
-      Report report, Optional<Report.Person> person, List<String> leadingSigns) {
+      Report report, Optional<Report.Person> person, List<String> leadingVitalSigns) {
     Map<String, Report.Sign> signs = person.map(Report.Person::signs).orElse(Map.of());
     String name = person.map(Report.Person::name).orElse("");
     List<Report.Chart> charts =
@@ -47,7 +47,7 @@ public record ChartGroup(
             .filter(chart -> chart.person().equals(name) || chart.person().isEmpty())
             .toList();
     Optional<Report.Chart> beats =
-        charts.stream().filter(chart -> isBeats(report, chart)).findAny();
+        charts.stream().filter(chart -> isBeatChart(report, chart)).findAny();
     List<Series> vitals = new ArrayList<>();
     List<Series> waveforms = new ArrayList<>();
     List<Series> rates = new ArrayList<>();
@@ -58,17 +58,17 @@ public record ChartGroup(
         waveforms.addFirst(new Series(chart, values, Optional.empty(), beats));
       } else if (report.ecg().isPresent() && chart.channel().equals(EcgAnalysis.RATE)) {
         rates.add(new Series(chart, values, sign, Optional.empty()));
-      } else if (sign.isPresent() || (values.isEmpty() && !isBeats(report, chart))) {
+      } else if (sign.isPresent() || (values.isEmpty() && !isBeatChart(report, chart))) {
         vitals.add(new Series(chart, sign.map(Report.Sign::values), sign, Optional.empty()));
-      } else if (!isBeats(report, chart)) {
+      } else if (!isBeatChart(report, chart)) {
         waveforms.add(new Series(chart, values, sign, Optional.empty()));
       }
     }
     vitals.sort(
         Comparator.comparingInt(one ->
-            leadingSigns.contains(one.chart().channel())
-                ? leadingSigns.indexOf(one.chart().channel())
-                : leadingSigns.size()));
+            leadingVitalSigns.contains(one.chart().channel())
+                ? leadingVitalSigns.indexOf(one.chart().channel())
+                : leadingVitalSigns.size()));
     String waveformTitle = report.ecg().isPresent() ? "ECG" : "Waveforms";
     return List.of(
             new ChartGroup("Vital signs", vitals, 0, Optional.empty()),
@@ -83,14 +83,15 @@ public record ChartGroup(
         .toList();
   }
 
-  static boolean isBeats(Report report, Report.Chart chart) {
+  static boolean isBeatChart(Report report, Report.Chart chart) {
     return report.ecg().isPresent() && chart.channel().equals(EcgAnalysis.BEATS);
   }
 
   /// Returns the chart of beats, if this group shows an ECG with premature beats.
   public Optional<Report.Chart> earlyBeats(Report report) {
     return ecg.filter(found -> found.earlyBeats() > 0)
-        .flatMap(_ -> report.charts().stream().filter(chart -> isBeats(report, chart)).findAny());
+        .flatMap(
+            _ -> report.charts().stream().filter(chart -> isBeatChart(report, chart)).findAny());
   }
 
   public double fromSeconds() {

@@ -20,7 +20,7 @@ public record CohortOrder(String column, boolean reversed) {
 
   /// Returns the order that results from a click on a column's heading. A second click on the same
   /// column reverses it.
-  CohortOrder after(String clicked) {
+  CohortOrder afterClickOn(String clicked) {
     return new CohortOrder(clicked, clicked.equals(column) && !reversed);
   }
 

@@ -124,7 +124,7 @@ public record CohortRow(RecordingRow recording, int index, Optional<PersonSummar
     if (reasons().size() > 1) {
       sentences.add(formats.count(reasons().size() - 1, "more reason") + ".");
     }
-    assessment().map(FindingFormatter::scope).ifPresent(sentences::add);
+    assessment().map(FindingFormatter::describeWhatWasChecked).ifPresent(sentences::add);
     recording
         .summary()
         .filter(one -> one.failure().isEmpty() && one.kept() < one.rowsIn())
@@ -143,7 +143,7 @@ public record CohortRow(RecordingRow recording, int index, Optional<PersonSummar
 
   /// Formats the start of the recording for display, or returns an empty string if it has no date.
   public String shownStart() {
-    return Timeline.of(person.flatMap(PersonSummary::from)).minute().orElse("");
+    return Timeline.of(person.flatMap(PersonSummary::from)).formatStartToMinute().orElse("");
   }
 
   public Optional<Double> seconds() {
@@ -161,7 +161,9 @@ public record CohortRow(RecordingRow recording, int index, Optional<PersonSummar
     return range.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            excess(sign, true) > excess(sign, false) ? range.getFirst() : range.getLast());
+            distanceBeyondLimit(sign, true) > distanceBeyondLimit(sign, false)
+                ? range.getFirst()
+                : range.getLast());
   }
 
   /// Returns a vital sign's lowest and highest values, its only value, or an empty list.
@@ -182,7 +184,7 @@ public record CohortRow(RecordingRow recording, int index, Optional<PersonSummar
 
   /// Returns how far a vital sign went beyond its low or high limit. The result is negative if it
   /// stayed within that limit.
-  private double excess(String sign, boolean low) {
+  private double distanceBeyondLimit(String sign, boolean low) {
     return low
         ? limit(sign, true) - range(sign).getFirst()
         : range(sign).getLast() - limit(sign, false);
@@ -204,7 +206,7 @@ public record CohortRow(RecordingRow recording, int index, Optional<PersonSummar
 
   /// Finds a vital sign by name. If there is no HR column, the ECG's heart rate is used for it.
   private Optional<SignSummary> sign(String name) {
-    Optional<SignSummary> own = signs().filter(sign -> sign.name().equals(name)).findFirst();
-    return own.isEmpty() && name.equals("HR") ? sign(Summaries.ECG) : own;
+    Optional<SignSummary> exactMatch = signs().filter(sign -> sign.name().equals(name)).findFirst();
+    return exactMatch.isEmpty() && name.equals("HR") ? sign(Summaries.ECG) : exactMatch;
   }
 }

@@ -61,7 +61,7 @@ final class EcgStrips {
                 .filter(chart -> chart.channel().equals(it.lead()))
                 .findFirst());
     Optional<Report.Chart> beats =
-        report.charts().stream().filter(chart -> ChartGroup.isBeats(report, chart)).findFirst();
+        report.charts().stream().filter(chart -> ChartGroup.isBeatChart(report, chart)).findFirst();
     if (events.isEmpty()
         || lead.isEmpty()
         || ecg.orElseThrow().samplesPerSecond() == 0
@@ -119,7 +119,7 @@ final class EcgStrips {
   private void addFirstBeatOfKind(BeatLabel label, long count) {
     if (count > 0) {
       beats
-          .next(lead.fromSeconds() - 1, value -> value == label.number())
+          .nextMatchingTime(lead.fromSeconds() - 1, value -> value == label.number())
           .ifPresent(
               seconds -> add("First " + label.symbol() + " beat", seconds, EcgStrip.SECONDS / 2.0));
     }

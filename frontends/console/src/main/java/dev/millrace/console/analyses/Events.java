@@ -86,7 +86,7 @@ public final class Events {
     person.signs().entrySet().stream()
         .flatMap(sign ->
             sign.getValue().worstEpisodes().stream()
-                .map(it -> Map.entry(sign.getKey(), sign.getValue().asJudged(it))))
+                .map(it -> Map.entry(sign.getKey(), sign.getValue().withFindingSeverity(it))))
         .sorted(Map.Entry.comparingByValue(Report.Episode.WORST_FIRST))
         .limit(MAX_SHOWN)
         .forEach(entry -> worst.add(event(entry.getKey(), entry.getValue())));

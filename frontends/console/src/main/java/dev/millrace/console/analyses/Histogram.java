@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 /// A histogram of the time spent at each oxygen saturation. The bars run from 80 %, or from the
 /// lowest value if that is lower, up to 100 %.
 public record Histogram(List<Bar> bars) {
-  private static final int USUAL_LOWEST = 80;
+  private static final int DEFAULT_LOWEST_PERCENT = 80;
 
   /// The minimum height of a non-empty bar, which keeps it visible.
   private static final double MIN_HEIGHT = 1.5;
@@ -59,10 +59,10 @@ public record Histogram(List<Bar> bars) {
     double totalSeconds = Arrays.stream(seconds).sum();
     double tallestBarSeconds = Arrays.stream(seconds).max().orElseThrow();
     int lowestPercent =
-        IntStream.range(0, USUAL_LOWEST)
+        IntStream.range(0, DEFAULT_LOWEST_PERCENT)
                 .filter(i -> seconds[i] > 0)
                 .findFirst()
-                .orElse(USUAL_LOWEST)
+                .orElse(DEFAULT_LOWEST_PERCENT)
             / 5
             * 5;
     double width = 100.0 / (seconds.length - lowestPercent);

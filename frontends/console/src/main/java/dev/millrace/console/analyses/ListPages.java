@@ -63,7 +63,7 @@ public final class ListPages {
     public List<Breadcrumb> crumbs() {
       return roots.contains(folder)
           ? List.of()
-          : List.of(new Breadcrumb("Analyses", home(folder.bucket())));
+          : List.of(new Breadcrumb("Analyses", defaultListUrl(folder.bucket())));
     }
 
     /// Returns the URL of this list, starting at another position.
@@ -83,7 +83,7 @@ public final class ListPages {
     }
 
     public String sortUrl(String column) {
-      return url(after, order.after(column));
+      return url(after, order.afterClickOn(column));
     }
 
     public List<CohortRow> shown() {
@@ -100,7 +100,10 @@ public final class ListPages {
             .filter(
                 sign -> cohortRow.figure(sign.name()).isPresent() && !ScriptFindings.isFigure(sign))
             .forEach(sign ->
-                weights.merge(sign.name(), Summaries.isJudged(sign) ? MAX_LINES : 1, Integer::sum));
+                weights.merge(
+                    sign.name(),
+                    Summaries.isEvaluatedByChecks(sign) ? MAX_LINES : 1,
+                    Integer::sum));
       }
       return Stream.concat(
               weights.entrySet().stream()
@@ -181,7 +184,7 @@ public final class ListPages {
   }
 
   /// Returns the URL of the user's default list of recordings, preferring the given bucket.
-  static String home(BucketName bucket) {
+  static String defaultListUrl(BucketName bucket) {
     return Url.of("/analyses", "bucket", bucket);
   }
 
@@ -219,7 +222,7 @@ public final class ListPages {
   private static boolean hasRecordings(ConsoleRequest request, Folder root) {
     var first = ListRequest.all(root.bucket(), root.prefix()).limitedTo(SEARCHED_FILES);
     return request.files().list(first).entries().stream()
-        .anyMatch(file -> Recordings.isMain(Folder.nameOf(file.key())));
+        .anyMatch(file -> Recordings.isMainFile(Folder.nameOf(file.key())));
   }
 
   private static List<Folder> roots(ConsoleRequest request) {

@@ -49,15 +49,16 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
     Optional<String> end = readKeys(millrace.files(), folder, after, stored);
     Map<String, Analysis> analyses = newestByKey(millrace, folder);
     Page<String> keys = rowKeys(folder, after, end, stored, analyses);
-    Map<String, Analysis> byContent = byContent(millrace, folder, keys.entries());
+    Map<String, Analysis> byContent = findByContent(millrace, folder, keys.entries());
     if (!analyses.values().containsAll(byContent.values())) {
       // Looking up analyses by content can make the service notice that a recording was renamed, so
       // read the lists again.
       analyses = newestByKey(millrace, folder);
       keys = rowKeys(folder, after, end, stored, analyses);
-      byContent = byContent(millrace, folder, keys.entries());
+      byContent = findByContent(millrace, folder, keys.entries());
     }
-    Map<String, Analysis> byRecording = byRecording(millrace, folder, keys.entries(), byContent);
+    Map<String, Analysis> byRecording =
+        findThroughRecordingAccess(millrace, folder, keys.entries(), byContent);
     List<RecordingRow> rows = new ArrayList<>();
     for (String key : keys.entries()) {
       boolean exists = stored.contains(key);
@@ -81,12 +82,12 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
               Optional.empty(),
               outdated ? note : ""));
     }
-    return summarised(millrace, rows, keys.last() ? end : Optional.of(keys.entries().getLast()));
+    return withSummaries(millrace, rows, keys.last() ? end : Optional.of(keys.entries().getLast()));
   }
 
   /// Finds the analyses of the files' current contents. An analysis of earlier contents doesn't
   /// count.
-  private static Map<String, Analysis> byContent(
+  private static Map<String, Analysis> findByContent(
       Millrace millrace, Folder folder, List<String> keys) {
     return millrace
         .call(
@@ -97,7 +98,7 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
 
   /// Finds analyses for the keys that aren't in `found`. These results are stored in folders that
   /// the user can't read, but the user may see them because the user can read the recording.
-  private static Map<String, Analysis> byRecording(
+  private static Map<String, Analysis> findThroughRecordingAccess(
       Millrace millrace, Folder folder, List<String> keys, Map<String, Analysis> found) {
     List<ObjectKey> others =
         keys.stream().filter(key -> !found.containsKey(key)).map(ObjectKey::new).toList();
@@ -110,12 +111,14 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
   static Optional<RecordingRow> ofFile(Millrace millrace, ObjectRef file) {
     List<String> key = List.of(file.key().value());
     Folder folder = Folder.containing(file.bucket(), key.getFirst());
-    Map<String, Analysis> byFileContent = byContent(millrace, folder, key);
-    return Stream.of(byFileContent, byRecording(millrace, folder, key, byFileContent))
+    Map<String, Analysis> byFileContent = findByContent(millrace, folder, key);
+    return Stream.of(
+            byFileContent, findThroughRecordingAccess(millrace, folder, key, byFileContent))
         .flatMap(found -> found.values().stream())
         .map(one ->
             new RecordingRow(file, Optional.of(one), byFileContent.isEmpty(), Optional.empty(), ""))
-        .flatMap(row -> summarised(millrace, List.of(row), Optional.empty()).recordings().stream())
+        .flatMap(
+            row -> withSummaries(millrace, List.of(row), Optional.empty()).recordings().stream())
         .findFirst();
   }
 
@@ -157,10 +160,10 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
         .sorted(Comparator.comparingLong(Analysis::startedMillis))
         .forEach(one -> {
           Input main = one.inputs().getFirst();
-          boolean here =
+          boolean isInFolder =
               main.bucket().equals(folder.bucket())
                   && main.key().value().startsWith(folder.prefix());
-          String key = (here ? main.key() : one.path()).value();
+          String key = (isInFolder ? main.key() : one.path()).value();
           // Each recording gets a single row, even in a folder that contains only its results.
           one.recording().map(it -> keyByRecording.put(it, key)).ifPresent(byKey::remove);
           byKey.put(key, one);
@@ -186,11 +189,11 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
   }
 
   /// Adds summaries to the rows. If the service summarises only some of them, the page ends there.
-  private static RecordingList summarised(
+  private static RecordingList withSummaries(
       Millrace millrace, List<RecordingRow> rows, Optional<String> next) {
     List<OfResult> results =
         rows.stream()
-            .flatMap(row -> row.ended().stream())
+            .flatMap(row -> row.finishedAnalysis().stream())
             .map(one -> new OfResult(one.bucket(), one.path()))
             .toList();
     RecordingSummaries summaries =
@@ -198,10 +201,10 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
     List<RecordingRow> page = new ArrayList<>();
     int summariesRequested = 0;
     for (RecordingRow row : rows) {
-      if (row.ended().isPresent() && ++summariesRequested > summaries.answered()) {
+      if (row.finishedAnalysis().isPresent() && ++summariesRequested > summaries.answered()) {
         return new RecordingList(page, Optional.of(page.getLast().file().key().value()));
       }
-      page.add(row.with(summaries));
+      page.add(row.withSummaryFrom(summaries));
     }
     return new RecordingList(page, next);
   }

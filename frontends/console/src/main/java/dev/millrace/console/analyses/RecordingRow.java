@@ -50,18 +50,18 @@ public record RecordingRow(
     return Url.encode(file.key().value());
   }
 
-  Optional<Analysis> ended() {
+  Optional<Analysis> finishedAnalysis() {
     return state() == State.DONE || state() == State.FAILED ? analysis : Optional.empty();
   }
 
   /// Returns this row with its summary. A failed job may have left no report, or an earlier
   /// analysis's report, so the summary is only used if its failure matches the job's.
-  RecordingRow with(RecordingSummaries all) {
-    Optional<RecordingSummary> own =
-        ended()
+  RecordingRow withSummaryFrom(RecordingSummaries all) {
+    Optional<RecordingSummary> matching =
+        finishedAnalysis()
             .map(one -> all.byResult().get(one.bucket() + "/" + one.path()))
             .filter(found -> found.failure().equals(analysis.flatMap(Analysis::failure)));
-    return new RecordingRow(file, analysis, ofRecording, own, note);
+    return new RecordingRow(file, analysis, ofRecording, matching, note);
   }
 
   /// Returns the summary, or a substitute if the job failed without writing a report.

@@ -43,22 +43,22 @@ public record ResultFolder(BucketName bucket, ObjectKey path, boolean ofRecordin
   /// Returns where the console stores a recording's result. The result goes below the recording's
   /// folder, so that the same users can read it. A number is appended if the usual name is taken by
   /// the result of a file that has since been renamed.
-  static ResultFolder beside(Millrace millrace, ObjectRef file) {
-    String usual =
+  static ResultFolder forNewResultOf(Millrace millrace, ObjectRef file) {
+    String defaultPath =
         Folder.containing(file.bucket(), file.key().value()).prefix()
             + "analyses/"
             + Folder.nameOf(file.key());
     Set<String> taken =
         new Analyses(millrace, VolunteerUse.NONE)
-            .list(file.bucket() + "/" + usual).stream()
+            .list(file.bucket() + "/" + defaultPath).stream()
                 .filter(one ->
                     !one.inputs().getFirst().bucket().equals(file.bucket())
                         || !one.inputs().getFirst().key().equals(file.key()))
                 .map(one -> one.path().value())
                 .collect(Collectors.toSet());
-    String path = usual;
+    String path = defaultPath;
     for (int number = 2; taken.contains(path); number++) {
-      path = usual + " (" + number + ")";
+      path = defaultPath + " (" + number + ")";
     }
     return new ResultFolder(file.bucket(), new ObjectKey(path), false);
   }

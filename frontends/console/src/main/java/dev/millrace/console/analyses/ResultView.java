@@ -70,7 +70,7 @@ public record ResultView(
   public String period(Formats formats) {
     String length = summary.seconds().map(FindingFormatter::duration).orElse("");
     return Timeline.of(summary.from())
-        .minute()
+        .formatStartToMinute()
         .map(start -> "Recorded " + start + (length.isEmpty() ? "" : ", for " + length))
         .orElse(
             (length.isEmpty() ? "Analysed " : length + " without a date, analysed ")
@@ -155,7 +155,7 @@ public record ResultView(
 
   public List<Breadcrumb> crumbs(Formats formats) {
     return List.of(
-        new Breadcrumb("Analyses", ListPages.home(folder.bucket())),
+        new Breadcrumb("Analyses", ListPages.defaultListUrl(folder.bucket())),
         new Breadcrumb(formats.name(place().name()), ListPages.url(place(), "")));
   }
 }

@@ -76,7 +76,7 @@ public final class StartPages {
     }
     String name = request.form().text("save").strip();
     if (!name.isEmpty()) {
-      new Templates(request.millrace()).add(plan.named(name));
+      new Templates(request.millrace()).add(plan.templateWithAnswers(name));
     }
     for (AnalysisPlan.Item item : plan.items()) {
       submit(
@@ -113,7 +113,7 @@ public final class StartPages {
   }
 
   private static void submit(ConsoleRequest request, List<StoredSource> files, Template template) {
-    ResultFolder result = ResultFolder.beside(request.millrace(), files.getFirst().ref());
+    ResultFolder result = ResultFolder.forNewResultOf(request.millrace(), files.getFirst().ref());
     new Analyses(request.millrace(), VolunteerUse.NONE)
         .start(
             result.bucket(),
@@ -130,7 +130,7 @@ public final class StartPages {
         new Analyses(request.millrace(), VolunteerUse.NONE),
         requireRecordings(recordings),
         recordings.leftOut(),
-        zone.isEmpty() ? template : template.answer("clock.zone", zone),
+        zone.isEmpty() ? template : template.withAnswer("clock.zone", zone),
         request.form());
   }
 
@@ -146,7 +146,7 @@ public final class StartPages {
     BucketName bucket = selection.folder().bucket();
     Recordings recordings = new Recordings();
     for (ObjectKey key : selection.files()) {
-      if (Recordings.isMain(Folder.nameOf(key)) || key.value().endsWith(".dat")) {
+      if (Recordings.isMainFile(Folder.nameOf(key)) || key.value().endsWith(".dat")) {
         recordings.add(StoredSource.of(files, ObjectRef.current(bucket, key)), key.value());
       } else {
         recordings.addOther(
@@ -160,7 +160,7 @@ public final class StartPages {
   }
 
   private static List<Found> requireRecordings(Recordings recordings) {
-    List<Found> found = recordings.found();
+    List<Found> found = recordings.list();
     if (found.isEmpty()) {
       String why =
           recordings.leftOut().entrySet().stream()

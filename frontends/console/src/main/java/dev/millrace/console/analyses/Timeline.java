@@ -66,7 +66,7 @@ public record Timeline(Optional<LocalDateTime> start, Optional<ZoneOffset> offse
   }
 
   /// Formats the start to the minute, such as `1 Jan 2025, 08:00`.
-  Optional<String> minute() {
+  Optional<String> formatStartToMinute() {
     return start
         .map(DateTimeFormatter.ofPattern("d MMM uuuu, HH:mm", Locale.ENGLISH)::format)
         .map(time -> offset.equals(Optional.of(ZoneOffset.UTC)) ? time + " UTC" : time);
@@ -77,7 +77,7 @@ public record Timeline(Optional<LocalDateTime> start, Optional<ZoneOffset> offse
     return start.isEmpty()
         ? "Times are hours, minutes and seconds on the recording’s own counter."
         : offset
-            .map(known -> "Times are in UTC" + known.getId().replace("Z", "") + ".")
+            .map(utcOffset -> "Times are in UTC" + utcOffset.getId().replace("Z", "") + ".")
             .orElse("Times are from the recording device’s clock.");
   }
 }

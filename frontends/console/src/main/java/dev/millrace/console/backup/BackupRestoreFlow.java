@@ -75,7 +75,7 @@ public final class BackupRestoreFlow {
             request.form().checked("versions"),
             false,
             true);
-    show(
+    showOrStart(
         start(place.target(), files, new Choices(OnDifference.SKIP, true), true, Optional.empty())
             .id(),
         false);
@@ -99,7 +99,7 @@ public final class BackupRestoreFlow {
   void proceed() {
     Form form = request.form();
     if (!form.checked("seen")) {
-      show(request.path("id"), form.checked("checking"));
+      showOrStart(request.path("id"), form.checked("checking"));
       return;
     }
     StartBackupTask planned = task(request.path("id")).request();
@@ -111,7 +111,7 @@ public final class BackupRestoreFlow {
                 .findAny()
                 .orElse(OnDifference.SKIP),
             !form.checked("moved"));
-    show(
+    showOrStart(
         start(planned.target(), files, chosen, true, preview.cutoff()).id(),
         files.choices().equals(Optional.of(chosen)));
   }
@@ -120,7 +120,7 @@ public final class BackupRestoreFlow {
   /// shows nothing beyond what the user has confirmed. Otherwise, responds with the preview dialog.
   ///
   /// @param isRecheck whether this dry run rechecks a preview that the user has confirmed
-  private void show(String id, boolean isRecheck) {
+  private void showOrStart(String id, boolean isRecheck) {
     BackupTask task = task(id);
     GetFiles files = task.request().files().orElseThrow();
     Optional<BackupReport> report = task.report();
@@ -135,7 +135,7 @@ public final class BackupRestoreFlow {
             .toList();
     if (plan.isPresent()
         && (isRecheck
-            ? preview.covers(changes)
+            ? preview.hasConfirmedAll(changes)
             : needsNoConfirmation(files, plan.get())
                 && report.orElseThrow().failures().isEmpty())) {
       var _ =

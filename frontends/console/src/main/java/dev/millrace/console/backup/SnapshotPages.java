@@ -28,7 +28,7 @@ public final class SnapshotPages {
       return new Place(query.required("target"), query.required("snapshot"), query.text("folder"));
     }
 
-    public Place inner(String name) {
+    public Place subfolder(String name) {
       return new Place(target, snapshot, folder + name);
     }
 
@@ -95,7 +95,7 @@ public final class SnapshotPages {
                     request.formats().time(listing.snapshot().createdMillis()), above.url(""))));
     List<String> names = List.of(place.folder().split("/", -1));
     for (String name : names.subList(0, names.size() - 1)) {
-      above = above.inner(name + "/");
+      above = above.subfolder(name + "/");
       crumbs.add(new Breadcrumb(request.formats().name(name), above.url("")));
     }
     request.page("backup/files", new View(place, listing, crumbs, after.isEmpty()));

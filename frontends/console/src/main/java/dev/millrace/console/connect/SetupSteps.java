@@ -42,7 +42,7 @@ public record SetupSteps(ClientSystem system, ClientTarget target, Optional<Stri
             "To keep uploading a folder, see --watch in “millrace help sync”.",
             "millrace ls"
                 + folder
-                    .filter(system::passesToLauncher)
+                    .filter(system::reachesCommandUnchanged)
                     .map(it -> " " + system.quote(it))
                     .orElse("")));
   }

@@ -58,7 +58,7 @@ public final class WatcherPages {
   }
 
   /// Returns the CSS class of a state's badge.
-  public static String tone(WatcherState state) {
+  public static String badgeClass(WatcherState state) {
     return switch (state) {
       case ACTIVE -> "badge--ok";
       case OFFLINE -> "";

@@ -22,7 +22,7 @@ public record Authors(Map<String, String> byVersion) {
   }
 
   /// Returns a suffix such as ` by anna`, or an empty string if the author is unknown.
-  public String by(Listed version) {
+  public String bySuffix(Listed version) {
     String author = byVersion.get(version.version().toString());
     return author == null ? "" : " by " + author;
   }

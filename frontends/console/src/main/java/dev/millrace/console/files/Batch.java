@@ -22,10 +22,12 @@ import java.util.stream.Stream;
 /// position of the next batch until all are done.
 ///
 /// @param entries the newest version of each key
-/// @param next the form fields that position the next request, or empty after the last batch
-/// @param covered the delete markers that are no longer the newest version, because a file in the
-///   selected folders was deleted and its name was then reused
-record Batch(List<Listed> entries, Map<String, String> next, List<Listed> covered) {
+/// @param nextPosition the form fields that position the next request, or empty after the last
+///   batch
+/// @param supersededMarkers the delete markers that are no longer the newest version, because a
+///   file in the selected folders was deleted and its name was then reused
+record Batch(
+    List<Listed> entries, Map<String, String> nextPosition, List<Listed> supersededMarkers) {
   static final int ROWS = 500;
 
   /// Changes are sent concurrently so that they can share a catalog commit.
@@ -50,14 +52,14 @@ record Batch(List<Listed> entries, Map<String, String> next, List<Listed> covere
             Optional.of(read(files, selection, 0, "", includeDeleted)),
             Optional::isPresent,
             last ->
-                last.map(Batch::next)
-                    .filter(next -> !next.isEmpty())
-                    .map(next ->
+                last.map(Batch::nextPosition)
+                    .filter(nextPosition -> !nextPosition.isEmpty())
+                    .map(nextPosition ->
                         read(
                             files,
                             selection,
-                            Long.parseLong(next.getOrDefault("index", "0")),
-                            Form.decode(next.getOrDefault("after", "")),
+                            Long.parseLong(nextPosition.getOrDefault("index", "0")),
+                            Form.decode(nextPosition.getOrDefault("after", "")),
                             includeDeleted)))
         .map(Optional::orElseThrow);
   }
@@ -65,7 +67,7 @@ record Batch(List<Listed> entries, Map<String, String> next, List<Listed> covere
   private static Batch read(
       Files files, Selection selection, long firstIndex, String lastKey, boolean includeDeleted) {
     List<Listed> entries = new ArrayList<>();
-    List<Listed> covered = new ArrayList<>();
+    List<Listed> supersededMarkers = new ArrayList<>();
     int index = Math.clamp(firstIndex, 0, selection.size());
     String after = lastKey;
     for (int rows = 0; rows < ROWS && index < selection.size(); rows++) {
@@ -81,7 +83,7 @@ record Batch(List<Listed> entries, Map<String, String> next, List<Listed> covere
         if (includeDeleted) {
           TrashRows.markers(files, folder.bucket(), page)
               .filter(it -> !it.current())
-              .forEach(covered::add);
+              .forEach(supersededMarkers::add);
         }
         rows += page.entries().size();
         after = page.next().map(ListRequest.Cursor::key).orElse("");
@@ -93,11 +95,11 @@ record Batch(List<Listed> entries, Map<String, String> next, List<Listed> covere
         index == selection.size()
             ? Map.of()
             : Map.of("index", Integer.toString(index), "after", Url.encode(after)),
-        covered);
+        supersededMarkers);
   }
 
   Batch filter(Predicate<Listed> wanted) {
-    return new Batch(entries.stream().filter(wanted).toList(), next, covered);
+    return new Batch(entries.stream().filter(wanted).toList(), nextPosition, supersededMarkers);
   }
 
   /// Applies a change to every entry. Entries that another request has changed or removed since

@@ -87,7 +87,7 @@ public final class ChangePreview {
 
   /// Whether the user has confirmed every line of these sections. A form from release 0.5 has no
   /// hashes, and confirms everything as it did then.
-  public boolean covers(List<Section> sections) {
+  public boolean hasConfirmedAll(List<Section> sections) {
     Set<String> shown = Set.copyOf(List.of(form.text("shown").split(" ", -1)));
     return isConfirmed()
         && (!form.checked("shown")
@@ -158,7 +158,7 @@ public final class ChangePreview {
                 Stream.of(new Section("Files", added.count(), added.names())),
                 plan.warnings().stream().map(Section::of))
             .toList();
-    if (covers(sections)) {
+    if (hasConfirmedAll(sections)) {
       return false;
     }
     String action = request.exchange().path() + "?" + request.exchange().rawQuery();
@@ -168,7 +168,7 @@ public final class ChangePreview {
   }
 
   /// Returns the given keys that have changed since the cutoff.
-  Set<ObjectKey> changed(BucketName bucket, Stream<ObjectKey> keys) {
+  Set<ObjectKey> changedKeys(BucketName bucket, Stream<ObjectKey> keys) {
     if (cutoff.isEmpty()) {
       return Set.of();
     }
@@ -179,9 +179,9 @@ public final class ChangePreview {
   }
 
   /// Drops the entries that changed after a dialog was shown, and passes their keys to `dropped`.
-  Batch unchanged(BucketName bucket, Batch batch, Consumer<ObjectKey> dropped) {
+  Batch withoutChanged(BucketName bucket, Batch batch, Consumer<ObjectKey> dropped) {
     Set<ObjectKey> changed =
-        isConfirmed() ? changed(bucket, batch.entries().stream().map(Listed::key)) : Set.of();
+        isConfirmed() ? changedKeys(bucket, batch.entries().stream().map(Listed::key)) : Set.of();
     batch.entries().stream().map(Listed::key).filter(changed::contains).forEach(dropped);
     return batch.filter(it -> !changed.contains(it.key()));
   }

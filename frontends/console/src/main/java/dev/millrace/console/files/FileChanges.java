@@ -67,7 +67,7 @@ public final class FileChanges {
     }
     var preview = new ChangePreview(request);
     Batch batch =
-        preview.unchanged(
+        preview.withoutChanged(
             bucket, Batch.read(files, selection, request.form(), false), preview::skip);
     long links =
         request
@@ -101,10 +101,11 @@ public final class FileChanges {
     }
     Map<String, String> carriedFields = preview.nextFields(period);
     carriedFields.put("links", Long.toString(links));
-    if (continueIfUnfinished(request, "/delete", "Deleting", batch.next(), count, carriedFields)) {
+    if (continueIfUnfinished(
+        request, "/delete", "Deleting", batch.nextPosition(), count, carriedFields)) {
       return;
     }
-    selection.keepFolder(files);
+    selection.keepFolderIfEmptied(files);
     Folder folder = selection.folder();
     boolean single = count == 1 && selection.size() == 1 && selection.folders().isEmpty();
     String what =

@@ -76,7 +76,7 @@ public record Folder(BucketName bucket, String prefix) {
   }
 
   public String name() {
-    return prefix.isEmpty() ? bucket.value() : shown(parent().relative(prefix));
+    return prefix.isEmpty() ? bucket.value() : displayName(parent().relative(prefix));
   }
 
   Folder parent() {
@@ -90,10 +90,10 @@ public record Folder(BucketName bucket, String prefix) {
   }
 
   public String shownName(ObjectKey key) {
-    return shown(relative(key.value()));
+    return displayName(relative(key.value()));
   }
 
-  private static String shown(String name) {
+  private static String displayName(String name) {
     return name.isEmpty() ? "(no name)" : name;
   }
 

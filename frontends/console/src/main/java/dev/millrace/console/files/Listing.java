@@ -98,14 +98,15 @@ public record Listing(
   /// Whether a folder may contain deleted files. Only its first page of versions is checked, so a
   /// folder with more versions is assumed to contain some.
   private static boolean mayHaveDeleted(Files files, Folder folder) {
-    ListPage first = TrashRows.sample(files, folder);
+    ListPage first = TrashRows.firstVersionPage(files, folder);
     return first.next().isPresent() || TrashRows.markers(first).findAny().isPresent();
   }
 
-  /// Returns the newest version of one key. A delete marker counts only if `deletedToo` is true.
+  /// Returns the newest version of one key. A delete marker counts only if `includeDeleteMarkers`
+  /// is true.
   public static Optional<Listed> newest(
-      Files files, BucketName bucket, String key, boolean deletedToo) {
-    var first = new ListRequest(bucket, key, "", deletedToo, Optional.empty(), 1);
+      Files files, BucketName bucket, String key, boolean includeDeleteMarkers) {
+    var first = new ListRequest(bucket, key, "", includeDeleteMarkers, Optional.empty(), 1);
     return files.list(first).entries().stream()
         .filter(entry -> entry.key().value().equals(key))
         .findAny();

@@ -107,19 +107,19 @@ public final class MoveForm {
             from.bucket(), KeyPaths.parent(from.path()) + name + (from.folder() ? "/" : ""));
     var form = new MoveForm(request, selection, "/rename", "name", name);
     // Don't offer to replace a file, because the user can simply type another name.
-    form.progress("Rename", List.of(new Renamed(from, to)), from.folder())
+    form.startOrContinue("Rename", List.of(new Renamed(from, to)), from.folder())
         .ifPresent(progress -> form.report(progress, "Renaming", "Renamed", ""));
   }
 
   private static void move(ConsoleRequest request) {
     Selection selection = Selection.of(request);
     Folder target = Picker.target(request);
-    List<Renamed> renames = selection.into(target);
+    List<Renamed> renames = selection.renamesInto(target);
     var form = new MoveForm(request, selection, "/move", "target", Url.encode(target.path()));
-    form.progress("Move", renames, true)
+    form.startOrContinue("Move", renames, true)
         .ifPresent(progress -> {
           if (progress.done()) {
-            selection.keepFolder(request.files());
+            selection.keepFolderIfEmptied(request.files());
           }
           form.report(progress, "Moving", "Moved", " to " + request.formats().name(target.name()));
         });
@@ -127,7 +127,8 @@ public final class MoveForm {
 
   /// Starts or continues a move. Returns empty if it has responded with a confirmation dialog
   /// instead.
-  private Optional<Progress> progress(String verb, List<Renamed> renames, boolean offersReplace) {
+  private Optional<Progress> startOrContinue(
+      String verb, List<Renamed> renames, boolean offersReplace) {
     // "Keep both" gives the files numbered names, which can have other effects, so the move is
     // planned again.
     boolean renumbers = form.text("conflicts").equals("both");
@@ -152,7 +153,7 @@ public final class MoveForm {
               offersReplace,
               renumbers);
     }
-    return progress.map(it -> ofAllParts(it, index, parts.partCount()));
+    return progress.map(it -> combineProgress(it, index, parts.partCount()));
   }
 
   private Optional<Progress> startOrAsk(
@@ -181,7 +182,7 @@ public final class MoveForm {
     }
     List<ChangePreview.Section> sections = sections(all);
     if ((all.conflictCount() == 0 && !all.needsConsent())
-        || (!renumbers && preview.covers(sections))) {
+        || (!renumbers && preview.hasConfirmedAll(sections))) {
       return Optional.of(start(parts.getFirst()));
     }
     request.dialog(
@@ -230,7 +231,7 @@ public final class MoveForm {
 
   /// Adds the totals of earlier parts to the current part's progress, and records where the next
   /// request continues.
-  private Progress ofAllParts(Progress part, int index, int partCount) {
+  private Progress combineProgress(Progress part, int index, int partCount) {
     carryOver("conflicts", "rights", "confirmed", "problem", "cutoff");
     lastPart = index == partCount - 1;
     fields.put("part", Integer.toString(part.done() ? index + 1 : index));
@@ -256,15 +257,15 @@ public final class MoveForm {
     return before + count;
   }
 
-  private void report(Progress progress, String doing, String did, String where) {
+  private void report(Progress progress, String ongoingVerb, String pastVerb, String where) {
     String files = request.formats().count(progress.files(), "file");
     if (!progress.done()) {
       String text =
           !lastPart
-              ? doing + ": " + files + " so far. Keep this tab open."
+              ? ongoingVerb + ": " + files + " so far. Keep this tab open."
               : "%s: %s of %s. It continues if you close this tab."
                   .formatted(
-                      doing,
+                      ongoingVerb,
                       request.formats().number(progress.files()),
                       request.formats().count(progress.totalFiles(), "file"));
       request.done(
@@ -273,7 +274,7 @@ public final class MoveForm {
     }
     request.done(
         progress.problem().isPresent() ? "files/skipped" : "frame/message",
-        did
+        pastVerb
             + " "
             + files
             + where

@@ -74,13 +74,13 @@ public final class MoveOrCopyFlow {
   }
 
   public static void addTo(Routes routes) {
-    routes.post("/files/{bucket}/move-dialog", request -> ask(request, true));
-    routes.post("/files/{bucket}/copy-dialog", request -> ask(request, false));
+    routes.post("/files/{bucket}/move-dialog", request -> showDestinationDialog(request, true));
+    routes.post("/files/{bucket}/copy-dialog", request -> showDestinationDialog(request, false));
 
     routes.post("/files/{bucket}/copy", request -> new MoveOrCopyFlow(request).run());
   }
 
-  private static void ask(ConsoleRequest request, boolean moves) {
+  private static void showDestinationDialog(ConsoleRequest request, boolean moves) {
     Selection selection = Selection.of(request);
     request.dialog(
         "files/transfer",
@@ -88,7 +88,7 @@ public final class MoveOrCopyFlow {
   }
 
   private void run() {
-    List<Renamed> paths = selection.into(target);
+    List<Renamed> paths = selection.renamesInto(target);
     if (index == 0 && after.isEmpty()) {
       requireTargetOutsideSelection();
       var fields = Map.of("items", selection.items(), "target", Url.encode(target.path()));
@@ -107,10 +107,15 @@ public final class MoveOrCopyFlow {
       }
     }
     if (FileChanges.continueIfUnfinished(
-        request, "/copy", "Copying", position(), copiedFiles, preview.nextFields(Map.of()))) {
+        request,
+        "/copy",
+        "Copying",
+        nextRequestFields(),
+        copiedFiles,
+        preview.nextFields(Map.of()))) {
       return;
     }
-    selection.keepFolder(files);
+    selection.keepFolderIfEmptied(files);
     preview.done(
         "Copied %s to %s"
             .formatted(
@@ -138,7 +143,7 @@ public final class MoveOrCopyFlow {
             ? new Selection(selection.folder(), List.of(), List.of(new Folder(source, path)))
             : new Selection(selection.folder(), List.of(new ObjectKey(path)), List.of());
     return Batch.all(files, itemSelection, false)
-        .flatMap(batch -> preview.unchanged(source, batch, _ -> {}).entries().stream())
+        .flatMap(batch -> preview.withoutChanged(source, batch, _ -> {}).entries().stream())
         .map(it ->
             new Arrival(
                 destination(it, path, to), Optional.of(ObjectRef.current(source, it.key()))));
@@ -175,9 +180,10 @@ public final class MoveOrCopyFlow {
   /// Copies entries, skipping destinations that changed after the preview's cutoff time. Someone
   /// may have saved a file in the new folder since an earlier batch created it.
   private void copy(List<Listed> entries, String path, String to) {
-    Batch batch = preview.unchanged(source, new Batch(entries, Map.of(), List.of()), preview::skip);
+    Batch batch =
+        preview.withoutChanged(source, new Batch(entries, Map.of(), List.of()), preview::skip);
     Set<ObjectKey> changedDestinations =
-        preview.changed(
+        preview.changedKeys(
             target.bucket(), batch.entries().stream().map(it -> destination(it, path, to)));
     changedDestinations.forEach(preview::skip);
     copiedFiles +=
@@ -191,7 +197,7 @@ public final class MoveOrCopyFlow {
   }
 
   /// Returns the fields that position the next request, or an empty map if the copy is complete.
-  private Map<String, String> position() {
+  private Map<String, String> nextRequestFields() {
     Map<String, String> fields = new HashMap<>();
     if (index < selection.size()) {
       fields.put("target", Url.encode(target.path()));

@@ -87,7 +87,7 @@ public sealed interface Preview {
     if (converts(file.key())
         && (type.mediaType().isEmpty()
             || file.sizeBytes() > MAX_IMAGE_BYTES
-            || isDeepPng(files, file))) {
+            || is16BitPng(files, file))) {
       return new Converted();
     }
     if (type.mediaType().isPresent()) {
@@ -128,7 +128,7 @@ public sealed interface Preview {
 
   /// Whether a file is a PNG with 16 bits for each sample. Browsers show only the upper 8, so the
   /// image from a 12-bit camera would be almost black.
-  private static boolean isDeepPng(Files files, ObjectInfo file) {
+  private static boolean is16BitPng(Files files, ObjectInfo file) {
     if (!FileType.of(file.key()).mediaType().equals(Optional.of("image/png"))) {
       return false;
     }

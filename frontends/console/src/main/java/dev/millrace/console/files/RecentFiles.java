@@ -22,7 +22,8 @@ public record RecentFiles(List<Match> files, boolean complete) {
     List<Match> newest = new ArrayList<>();
     boolean complete;
     try {
-      complete = EVERYTHING.walk(request, SEARCH_TIME_LIMIT, matches -> merge(matches, newest));
+      complete =
+          EVERYTHING.forEachBatch(request, SEARCH_TIME_LIMIT, matches -> merge(matches, newest));
     } catch (MillraceException _) {
       complete = false; // The Overview's status line reports an unavailable store.
     }

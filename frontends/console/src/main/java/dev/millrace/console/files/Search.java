@@ -101,7 +101,8 @@ public record Search(
       return sorted(request, Math.clamp(cursor.skipped(), 0, Listing.SORTED_ENTRIES));
     }
     Found found =
-        request.call(FindOperations.FIND, find(request).step(nonEmpty(cursor.after()), maxMatches));
+        request.call(
+            FindOperations.FIND, toApiRequest(request).step(nonEmpty(cursor.after()), maxMatches));
     return new Page(
         found.matches(), found.next().isEmpty(), found.next().map(ListingCursor::afterKey));
   }
@@ -113,7 +114,7 @@ public record Search(
     Order order = Order.parse(sort);
     List<Map.Entry<Order.Key, Match>> best = new ArrayList<>();
     boolean complete =
-        walk(
+        forEachBatch(
             request,
             matches -> {
               matches.forEach(it ->
@@ -136,23 +137,23 @@ public record Search(
   }
 
   /// Passes each step's matches to `action`, and returns whether the search finished in time.
-  boolean walk(ConsoleRequest request, Consumer<List<Match>> action) {
-    return walk(request, FULL_SEARCH_TIME_LIMIT, action);
+  boolean forEachBatch(ConsoleRequest request, Consumer<List<Match>> action) {
+    return forEachBatch(request, FULL_SEARCH_TIME_LIMIT, action);
   }
 
   /// Passes the matches to `action`, but starts no further step after `timeLimit`.
-  boolean walk(ConsoleRequest request, Duration timeLimit, Consumer<List<Match>> action) {
+  boolean forEachBatch(ConsoleRequest request, Duration timeLimit, Consumer<List<Match>> action) {
     long startNanos = request.clock().nanoTime();
     Optional<String> after = Optional.empty();
     do {
-      Found found = request.call(FindOperations.FIND, find(request).step(after, 0));
+      Found found = request.call(FindOperations.FIND, toApiRequest(request).step(after, 0));
       action.accept(found.matches());
       after = found.next();
     } while (after.isPresent() && request.clock().nanoTime() - startNanos < timeLimit.toNanos());
     return after.isEmpty();
   }
 
-  private Find find(ConsoleRequest request) {
+  private Find toApiRequest(ConsoleRequest request) {
     ZoneId zone = request.formats().zone();
     try {
       return new Find(

@@ -75,7 +75,7 @@ public final class SearchPages {
     List<String> items = new ArrayList<>();
     boolean complete =
         Search.of(request.query())
-            .walk(
+            .forEachBatch(
                 request,
                 matches -> {
                   matches.forEach(match -> item(match).ifPresent(items::add));

@@ -139,7 +139,7 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
   }
 
   /// Pairs each selected path with its destination in another folder.
-  List<Renamed> into(Folder target) {
+  List<Renamed> renamesInto(Folder target) {
     List<String> paths = paths();
     List<String> names = KeyPaths.distinctNames(paths);
     return IntStream.range(0, paths.size())
@@ -165,7 +165,7 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
 
   /// Keeps the displayed folder from disappearing when the selection was its entire contents, by
   /// writing a folder marker (an empty entry that stands for the folder).
-  void keepFolder(Files stored) {
+  void keepFolderIfEmptied(Files stored) {
     try {
       if (!folders.contains(folder) && !Listing.exists(stored, folder.bucket(), folder.prefix())) {
         folder.ensureExists(stored);

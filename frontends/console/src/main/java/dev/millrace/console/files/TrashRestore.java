@@ -71,14 +71,14 @@ final class TrashRestore {
     long blockedByNewerFile =
         addToTotal(
             "covered",
-            batch.covered().stream()
+            batch.supersededMarkers().stream()
                 .filter(it -> undoneMillis.isEmpty() || shouldRestore.test(it))
                 .map(Listed::key));
     if (FileChanges.continueIfUnfinished(
         request,
         "/undelete",
         "Restoring",
-        batch.next(),
+        batch.nextPosition(),
         count,
         preview.nextFields(nextRequestFields))) {
       return;
@@ -87,16 +87,16 @@ final class TrashRestore {
     preview.done(
         "Restored "
             + FileChanges.formatTotalFiles(request, count)
-            + sentence(
+            + fileCountSentence(
                 restoredAsCopies,
                 "was restored as a numbered copy, because its name is in use",
                 "were restored as numbered copies, because their names are in use")
-            + sentence(
+            + fileCountSentence(
                 blockedByNewerFile,
                 "stays in the trash, because its name is in use: select it there to restore a copy",
                 "stay in the trash, because their names are in use: select them there to restore copies")
             + FileChanges.sentence(request, links, "link", "works again", "work again")
-            + sentence(
+            + fileCountSentence(
                 undoneMillis.isPresent() ? 0 : deletedEarlier,
                 "deleted earlier stays in the trash",
                 "deleted earlier stay in the trash"),
@@ -116,7 +116,7 @@ final class TrashRestore {
   /// Keeps the deleted files and the individually selected ones, unless they changed after the
   /// preview.
   private Batch candidates(Batch batch, Consumer<ObjectKey> onChanged) {
-    return preview.unchanged(
+    return preview.withoutChanged(
         bucket,
         batch.filter(it ->
             it.deleteMarker() || (undoneMillis.isEmpty() && selectedFiles.contains(it.key()))),
@@ -134,7 +134,7 @@ final class TrashRestore {
           .map(it -> new Arrival(it.key(), Optional.empty()));
     }
     String key = newest.key().value();
-    return TrashRows.trash(files, bucket, key).stream()
+    return TrashRows.trashedEntries(files, bucket, key).stream()
         .filter(it -> !it.deleteMarker())
         .findFirst()
         .map(it ->
@@ -158,7 +158,7 @@ final class TrashRestore {
     return total;
   }
 
-  private String sentence(long count, String one, String many) {
+  private String fileCountSentence(long count, String one, String many) {
     return FileChanges.sentence(request, count, "file", one, many);
   }
 

@@ -24,15 +24,15 @@ public record TrashRows(Map<String, String> byPath) {
     if (view.deleted()) {
       view.listing().files().forEach(it -> markers.put(it.key().value(), it));
       for (Folder folder : view.listing().folders()) {
-        markers(sample(request.files(), folder))
+        markers(firstVersionPage(request.files(), folder))
             .max(Comparator.comparingLong(Listed::createdMillis))
             .ifPresent(it -> markers.put(folder.prefix(), it));
       }
     }
     Authors authors = Authors.of(request, view.folder().bucket(), List.copyOf(markers.values()));
     Map<String, String> texts = new HashMap<>();
-    markers.forEach(
-        (path, it) -> texts.put(path, request.formats().time(it.createdMillis()) + authors.by(it)));
+    markers.forEach((path, it) ->
+        texts.put(path, request.formats().time(it.createdMillis()) + authors.bySuffix(it)));
     return new TrashRows(texts);
   }
 
@@ -42,7 +42,7 @@ public record TrashRows(Map<String, String> byPath) {
   }
 
   /// Returns the first page of versions in a folder and its subfolders.
-  static ListPage sample(Files files, Folder folder) {
+  static ListPage firstVersionPage(Files files, Folder folder) {
     return files.list(Listing.request(folder, "", true, "").limitedTo(Listing.PAGE_ENTRIES));
   }
 
@@ -55,12 +55,13 @@ public record TrashRows(Map<String, String> byPath) {
   /// page.
   static Stream<Listed> markers(Files files, BucketName bucket, ListPage page) {
     Stream<Listed> last =
-        page.next().stream().flatMap(it -> trash(files, bucket, it.key()).stream().limit(1));
+        page.next().stream()
+            .flatMap(it -> trashedEntries(files, bucket, it.key()).stream().limit(1));
     return Stream.concat(markers(page), last).distinct();
   }
 
   /// Returns the versions and delete markers that belong to the deleted files under one key.
-  static List<Listed> trash(Files files, BucketName bucket, String key) {
+  static List<Listed> trashedEntries(Files files, BucketName bucket, String key) {
     List<Listed> history = new ArrayList<>();
     var first = new ListRequest(bucket, key, "", true, Optional.empty(), Listing.PAGE_ENTRIES);
     for (var request = Optional.of(first); request.isPresent(); ) {

@@ -48,7 +48,7 @@ public final class Form {
   }
 
   /// Runs a step that parses a field, so that any user error is shown at that field.
-  public static <T> T at(String field, Supplier<T> parser) {
+  public static <T> T parseField(String field, Supplier<T> parser) {
     try {
       return parser.get();
     } catch (MillraceException e) {
@@ -59,7 +59,7 @@ public final class Form {
   }
 
   /// Runs the action of a form, and rewords the user errors that belong to no field as sentences.
-  public static void inSentences(Runnable action) {
+  public static void withSentenceErrors(Runnable action) {
     try {
       action.run();
     } catch (MillraceException e) {

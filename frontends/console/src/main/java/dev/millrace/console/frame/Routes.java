@@ -20,7 +20,7 @@ public final class Routes {
 
   public Routes(Access access, Clock clock) {
     this(access, clock, new ArrayList<>(), Permission.SIGNED_IN);
-    open(
+    addPublic(
         "GET", "/assets/{name}", request -> Assets.serve(request.exchange(), request.path("name")));
   }
 
@@ -48,7 +48,7 @@ public final class Routes {
   }
 
   /// Adds a route that needs no session. Its caller is anonymous even if the browser has a session.
-  public void open(String method, String pathTemplate, Consumer<ConsoleRequest> action) {
+  public void addPublic(String method, String pathTemplate, Consumer<ConsoleRequest> action) {
     add(method, pathTemplate, false, action);
   }
 

@@ -47,7 +47,8 @@ final class Templates {
 
     @Override
     public void writeUserContent(@Nullable String value) {
-      super.writeUserContent(displayed && value != null ? VisibleText.overrides(value) : value);
+      super.writeUserContent(
+          displayed && value != null ? VisibleText.markDirectionOverrides(value) : value);
     }
   }
 }

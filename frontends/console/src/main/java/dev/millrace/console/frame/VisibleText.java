@@ -76,7 +76,7 @@ public final class VisibleText {
   }
 
   /// Marks only the characters that override, embed or isolate the direction of writing.
-  static String overrides(String text) {
+  static String markDirectionOverrides(String text) {
     return OVERRIDE.matcher(text).replaceAll(VisibleText::codePoint);
   }
 

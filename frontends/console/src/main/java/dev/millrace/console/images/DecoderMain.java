@@ -131,13 +131,14 @@ final class DecoderMain {
         image = samples.stretched(contrast.get());
       }
       image =
-          Pixels.upright(Pixels.reduced(image, sidePixels), tagValue(tags, TIFF.TAG_ORIENTATION));
+          Pixels.applyOrientation(
+              Pixels.scaleToFit(image, sidePixels), tagValue(tags, TIFF.TAG_ORIENTATION));
       var jpeg = new ByteArrayOutputStream();
       ImageIO.write(image, "jpeg", jpeg);
       int pages = tiff.map(TiffPages::count).orElse(1);
       boolean morePages =
           tiff.isPresent()
-              ? !tiff.get().complete() || (pages == 1 && isImageJStack(tags))
+              ? !tiff.get().allPagesCounted() || (pages == 1 && isImageJStack(tags))
               : hasSecondFrame(reader);
       out.writeByte(PICTURE);
       new Picture(Bytes.copyOf(jpeg.toByteArray()), pages, morePages, hiddenChannels, contrast)
@@ -244,7 +245,7 @@ final class DecoderMain {
   private static int tagValue(Optional<Directory> tags, int tag) {
     return switch (tags.map(it -> it.getEntryById(tag)).map(Entry::getValue).orElse(1)) {
       case Number one -> one.intValue();
-      case int[] several when several.length > 0 -> several[0];
+      case int[] values when values.length > 0 -> values[0];
       default -> 1;
     };
   }

@@ -63,7 +63,7 @@ final class DecoderProcess {
 
     /// Cancels the kill timer. Returns false if the process can't be used any more.
     boolean claim() {
-      boolean alive = process.restartTime();
+      boolean alive = process.restartTimeLimit();
       return claimed.complete(alive) && alive;
     }
   }

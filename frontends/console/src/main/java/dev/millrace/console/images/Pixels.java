@@ -15,7 +15,7 @@ final class Pixels {
 
   /// Scales an image to fit a square, on a white background. Each pass at most halves the size, so
   /// that every pixel contributes to the result.
-  static BufferedImage reduced(BufferedImage image, int sidePixels) {
+  static BufferedImage scaleToFit(BufferedImage image, int sidePixels) {
     double targetScale = (double) sidePixels / Math.max(image.getWidth(), image.getHeight());
     double scale = Math.clamp(targetScale, 0.5, 1);
     int width = (int) Math.round(image.getWidth() * scale);
@@ -26,11 +26,11 @@ final class Pixels {
         RenderingHints.KEY_INTERPOLATION, RenderingHints.VALUE_INTERPOLATION_BILINEAR);
     graphics.drawImage(image, 0, 0, width, height, Color.WHITE, null);
     graphics.dispose();
-    return targetScale < scale ? reduced(result, sidePixels) : result;
+    return targetScale < scale ? scaleToFit(result, sidePixels) : result;
   }
 
   /// Rotates and mirrors an image according to its Exif orientation, from 1 to 8.
-  static BufferedImage upright(BufferedImage image, int orientation) {
+  static BufferedImage applyOrientation(BufferedImage image, int orientation) {
     if (orientation < 2 || orientation > 8) {
       return image;
     }

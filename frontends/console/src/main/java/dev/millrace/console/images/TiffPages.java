@@ -69,7 +69,7 @@ final class TiffPages {
   }
 
   /// Whether the list ends after the pages that were counted.
-  boolean complete() {
+  boolean allPagesCounted() {
     return complete;
   }
 

@@ -34,7 +34,7 @@ public final class ArgumentFields {
   ArgumentFields(InstructionInfo instruction, List<String> original) {
     this.instruction = instruction;
     this.original = original;
-    var known = new KnownOptions(instruction);
+    var knownOptions = new KnownOptions(instruction);
     List<String> positional = new ArrayList<>();
     Deque<Option> expectedPositionals = new ArrayDeque<>(instruction.options());
     expectedPositionals.removeIf(it -> it.use() != Option.Use.WORD);
@@ -45,13 +45,13 @@ public final class ArgumentFields {
         rest.clear();
       } else if (!word.matches("(?s)-.+")) {
         positional.add(word);
-      } else if (known.read(word) instanceof KnownOptions.Word.Options options) {
+      } else if (knownOptions.read(word) instanceof KnownOptions.Word.Options options) {
         List<KnownOptions.GivenOption> given = new ArrayList<>(options.given());
         if (options.valueFollows() && !rest.isEmpty()) {
-          given.add(known.withValue(given.removeLast(), rest.remove()));
+          given.add(knownOptions.withValue(given.removeLast(), rest.remove()));
         }
         given.forEach(it -> arguments.add(parsed(it)));
-        if (given.stream().anyMatch(known::givesPattern)) {
+        if (given.stream().anyMatch(knownOptions::givesPattern)) {
           expectedPositionals.clear();
         }
       } else {
@@ -98,7 +98,7 @@ public final class ArgumentFields {
         .toList();
   }
 
-  void show(FieldValues fields) {
+  void fillIn(FieldValues fields) {
     for (Option option : instruction.options()) {
       List<String> values = values(option);
       String last = values.isEmpty() ? "" : values.getLast();

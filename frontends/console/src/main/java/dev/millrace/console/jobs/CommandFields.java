@@ -20,14 +20,14 @@ import java.util.stream.Stream;
 final class CommandFields {
   private CommandFields() {}
 
-  static void show(Executable command, FieldValues fields) {
+  static void fillIn(Executable command, FieldValues fields) {
     ProgramSettings settings = command.settings();
     Cut cut = command.cut();
     fields
         .putText("command", command.command())
         .putText("reduce", command.reduce().orElse(""))
         .put("files", command.files())
-        .put("split", split(cut))
+        .put("split", splitChoice(cut))
         .put("record", cut.recordStart() + cut.recordEnd() + count(cut.recordLines()))
         .put("header", count(cut.headerLines()))
         .put("header-prefix", settings.headerPrefix())
@@ -36,7 +36,9 @@ final class CommandFields {
         .put("keep-braces", settings.keepBraces())
         .put("by-key", settings.byKey())
         .put("key-separator", settings.keySeparator().replace("\t", "\\t"))
-        .put("software", settings.environmentArchive().map(CommandFields::value).orElse(""))
+        .put(
+            "software",
+            settings.environmentArchive().map(CommandFields::environmentChoice).orElse(""))
         .put(
             "ok-status",
             settings.okStatuses().stream().map(String::valueOf).collect(Collectors.joining(",")))
@@ -46,7 +48,7 @@ final class CommandFields {
   }
 
   /// Returns the value that represents a stored software environment in the form's list box.
-  static String value(ObjectRef environment) {
+  static String environmentChoice(ObjectRef environment) {
     return Url.encode(environment.bucket() + "/" + environment.key());
   }
 
@@ -77,7 +79,7 @@ final class CommandFields {
                 .withKeepHeader(form.checked("keep-header"))
                 .withCompanions(CompanionRule.NONE);
     Executable result =
-        Form.at(
+        Form.parseField(
             "command",
             () ->
                 new Executable(
@@ -90,7 +92,8 @@ final class CommandFields {
 
   private static ProgramSettings settings(Form form, FieldValues fields, ProgramSettings original) {
     List<String> variables = fields.readLines(form, "environment", variables(original));
-    ProgramSettings withVariables = Form.at("environment", () -> original.withVariables(variables));
+    ProgramSettings withVariables =
+        Form.parseField("environment", () -> original.withVariables(variables));
     ProgramSettings withStatuses =
         fields.read(
             form,
@@ -119,7 +122,8 @@ final class CommandFields {
   private static ProgramSettings withCompanions(
       Form form, FieldValues fields, ProgramSettings settings) {
     List<String> patterns = fields.readLines(form, "companions", settings.companions().texts());
-    return settings.withCompanions(Form.at("companions", () -> CompanionRule.parse(patterns)));
+    return settings.withCompanions(
+        Form.parseField("companions", () -> CompanionRule.parse(patterns)));
   }
 
   private static void requireCompatibleOptions(Executable command) {
@@ -171,7 +175,7 @@ final class CommandFields {
 
   /// Returns the value of the “Split input” list box that represents `cut`. The values that start
   /// with `record-` match the option names of `millrace run`.
-  static String split(Cut cut) {
+  static String splitChoice(Cut cut) {
     if (cut.unit() != Unit.RECORDS) {
       return cut.unit().name().toLowerCase(Locale.ROOT);
     }

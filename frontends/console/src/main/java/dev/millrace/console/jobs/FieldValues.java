@@ -60,7 +60,7 @@ public final class FieldValues {
   /// Returns `original` unless the field was changed. A parse error is shown at the field.
   <T> T read(Form form, String name, T original, Function<String, T> parse) {
     return changed(form, name)
-        ? Form.at(name, () -> parse.apply(normalizeLikeBrowser(form.text(name))))
+        ? Form.parseField(name, () -> parse.apply(normalizeLikeBrowser(form.text(name))))
         : original;
   }
 

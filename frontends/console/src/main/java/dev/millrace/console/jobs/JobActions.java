@@ -41,7 +41,7 @@ public final class JobActions {
       return false;
     }
     var output = new Location(spec.outputBucket(), spec.outputKey().value());
-    boolean folder = JobOutput.makesFiles(request, spec.program());
+    boolean folder = JobOutput.producesFolder(request, spec.program());
     List<Location> inputs =
         earlierJob.inputs().stream().map(Explanation.Input::ref).map(Location::of).toList();
     return new ResultPreview(request)

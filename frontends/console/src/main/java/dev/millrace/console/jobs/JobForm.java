@@ -64,7 +64,7 @@ public final class JobForm {
             request.fragment(
                 "jobs/options",
                 program(request, request.query().required("program"), earlier(request, 0))));
-    routes.post("/jobs", request -> Form.inSentences(() -> submit(request)));
+    routes.post("/jobs", request -> Form.withSentenceErrors(() -> submit(request)));
   }
 
   private static View empty(ConsoleRequest request) {
@@ -140,8 +140,8 @@ public final class JobForm {
     JobInputs inputs =
         keepInputs && earlier.isPresent()
             ? JobInputs.sameAs(request, earlier.get(), program)
-            : JobInputs.picked(request, program);
-    boolean makesFiles = JobOutput.makesFiles(request, program);
+            : JobInputs.fromPicker(request, program);
+    boolean makesFiles = JobOutput.producesFolder(request, program);
     Optional<Location> output =
         JobOutput.of(
             request, program, inputs.selection(), makesFiles, earlier.map(it -> it.job().spec()));

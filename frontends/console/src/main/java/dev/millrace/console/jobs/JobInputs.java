@@ -30,7 +30,7 @@ record JobInputs(
   private static final int MAX_LISTED_FILES = 100_000;
 
   /// The files and folders that were selected in the picker.
-  static JobInputs picked(ConsoleRequest request, Program program) {
+  static JobInputs fromPicker(ConsoleRequest request, Program program) {
     Form form = request.form();
     List<Location> selection =
         Stream.concat(form.decoded("input").stream(), form.optional("path").stream())
@@ -144,7 +144,8 @@ record JobInputs(
   }
 
   private static boolean isArchive(Program program) {
-    return program instanceof Program.Instruction named && named.name().equals("archive");
+    return program instanceof Program.Instruction instruction
+        && instruction.name().equals("archive");
   }
 
   /// Throws an error at the given field for the first input that doesn't exist. This looks up every

@@ -87,11 +87,12 @@ public final class JobOutput {
   }
 
   /// Returns whether a program's result is a folder of files.
-  static boolean makesFiles(ConsoleRequest request, Program program) {
+  static boolean producesFolder(ConsoleRequest request, Program program) {
     return program.settings().each()
         || switch (program) {
           case Program.Executable command -> command.files();
-          case Program.Instruction named -> request.jobs().instruction(named.name()).files();
+          case Program.Instruction instruction ->
+              request.jobs().instruction(instruction.name()).files();
         };
   }
 
@@ -137,7 +138,7 @@ public final class JobOutput {
       List<Location> inputs,
       boolean makesFiles,
       Optional<JobSpec> earlier) {
-    Folder folder = Form.at("folder-picker", () -> Picker.target(request));
+    Folder folder = Form.parseField("folder-picker", () -> Picker.target(request));
     Optional<String> typed = request.form().optional("name");
     if (earlier.isPresent() && typed.equals(Optional.of(nameOf(earlier.get())))) {
       return new Location(
@@ -149,7 +150,7 @@ public final class JobOutput {
                 ? inputs.getFirst().toString()
                 : KeyPaths.commonParent(inputs.stream().map(Location::toString)));
     String name = typed.orElse(makesFiles ? input + " results" : ResultName.of(program, input));
-    return new Location(folder.bucket(), Form.at("name", () -> folder.child(name)));
+    return new Location(folder.bucket(), Form.parseField("name", () -> folder.child(name)));
   }
 
   private static Location requireValidOutput(

@@ -64,7 +64,7 @@ public record JobSettings(Program program, JobOptions options) {
 
   /// The entry in the form's list of programs.
   public String choice() {
-    return program instanceof Program.Instruction named ? named.name() : COMMAND;
+    return program instanceof Program.Instruction instruction ? instruction.name() : COMMAND;
   }
 
   /// The defaults for another program, with the options that apply to every program kept.

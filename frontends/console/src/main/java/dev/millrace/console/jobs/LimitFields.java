@@ -68,7 +68,7 @@ public enum LimitFields {
   }
 
   /// The limits that differ from their defaults.
-  static Stream<LimitFields> changed(TaskLimits limits, TaskLimits defaults) {
+  static Stream<LimitFields> differingFromDefaults(TaskLimits limits, TaskLimits defaults) {
     return Stream.of(values())
         .filter(it -> it.value.applyAsLong(limits) != it.value.applyAsLong(defaults));
   }

@@ -83,8 +83,8 @@ public final class PieceChart {
   /// Returns the width of the band between the shortest and longest estimate of the time left, as a
   /// percentage.
   public String width(Remaining left) {
-    long roomMillis = spanMillis - (presentMillis - beginMillis);
-    return percent(Math.min(roomMillis, left.mostMillis()) - left.leastMillis());
+    long remainingSpanMillis = spanMillis - (presentMillis - beginMillis);
+    return percent(Math.min(remainingSpanMillis, left.mostMillis()) - left.leastMillis());
   }
 
   /// Whether the expected end is inside the chart.

@@ -27,7 +27,7 @@ public final class ProgramForm {
   private final ConsoleRequest request;
   private final JobSettings original;
   private final Optional<String> originalChoice;
-  private final boolean rule;
+  private final boolean forRule;
   private final Optional<ArgumentFields> arguments;
   private final FieldValues fields = new FieldValues();
 
@@ -35,24 +35,25 @@ public final class ProgramForm {
   ///
   /// @param choice the selected entry in the list of programs
   /// @param base the job or rule that the form is filled in from
-  /// @param rule whether the form is for a rule, which always has one result for each file
-  ProgramForm(ConsoleRequest request, String choice, Optional<JobSettings> base, boolean rule) {
+  /// @param forRule whether the form is for a rule, which always has one result for each file
+  ProgramForm(ConsoleRequest request, String choice, Optional<JobSettings> base, boolean forRule) {
     this.request = request;
-    this.rule = rule;
+    this.forRule = forRule;
     this.originalChoice = base.map(JobSettings::choice);
     boolean sameProgram = originalChoice.equals(Optional.of(choice));
     JobSettings other =
         base.map(it -> it.switchedTo(choice)).orElseGet(() -> JobSettings.defaults(choice));
-    this.original = sameProgram ? base.orElseThrow() : rule ? other.forRule() : other;
+    this.original = sameProgram ? base.orElseThrow() : forRule ? other.forRule() : other;
     Program program = original.program();
     this.arguments =
-        program instanceof Program.Instruction named
+        program instanceof Program.Instruction instructionProgram
             ? Optional.of(
-                new ArgumentFields(instruction(request, choice, sameProgram), named.arguments()))
+                new ArgumentFields(
+                    instruction(request, choice, sameProgram), instructionProgram.arguments()))
             : Optional.empty();
-    arguments.ifPresent(it -> it.show(fields));
+    arguments.ifPresent(it -> it.fillIn(fields));
     if (program instanceof Program.Executable command) {
-      CommandFields.show(command, fields);
+      CommandFields.fillIn(command, fields);
       fields.putText("command", sameProgram ? command.command() : "");
     }
     JobOptions options = original.options();
@@ -62,7 +63,7 @@ public final class ProgramForm {
         .put("priority", options.priority() == Priority.NORMAL ? "" : options.priority().word())
         .put("volunteers", options.volunteers().wanted())
         .put("unsandboxed", options.unsandboxed());
-    LimitFields.changed(options.limits(), defaultLimits())
+    LimitFields.differingFromDefaults(options.limits(), defaultLimits())
         .forEach(it -> fields.put(it.field(), it.text(options.limits())));
   }
 
@@ -98,7 +99,7 @@ public final class ProgramForm {
   }
 
   public boolean isRule() {
-    return rule;
+    return forRule;
   }
 
   public FieldValues fields() {
@@ -136,15 +137,17 @@ public final class ProgramForm {
   /// Applies the submitted changes. Invalid input is reported at its field.
   JobSettings read() {
     Form form = request.form();
-    boolean oneResultPerFile = rule || form.optional("each").isPresent();
-    Program before = (oneResultPerFile && !rule ? original.forEachFile() : original).program();
+    boolean oneResultPerFile = forRule || form.optional("each").isPresent();
+    Program before = (oneResultPerFile && !forRule ? original.forEachFile() : original).program();
     Program program =
         switch (before) {
           case Program.Executable command ->
               CommandFields.read(form, fields, command, oneResultPerFile);
-          case Program.Instruction named ->
+          case Program.Instruction instructionProgram ->
               new Program.Instruction(
-                  named.name(), arguments.orElseThrow().read(form, fields), named.settings());
+                  instructionProgram.name(),
+                  arguments.orElseThrow().read(form, fields),
+                  instructionProgram.settings());
         };
     ProgramSettings common = program.settings().withUnpack(form.checked("unpack"));
     ProgramSettings settings =
@@ -153,7 +156,7 @@ public final class ProgramForm {
                 form, "output-extension", common, it -> common.withOutputExtension(it.strip()))
             : common.withEach(false).withOutputExtension("");
     settings.with().stream()
-        .filter(it -> !rule || !before.settings().with().contains(it))
+        .filter(it -> !forRule || !before.settings().with().contains(it))
         .forEach(this::requireFiles);
     return new JobSettings(program.with(settings), options(form));
   }
@@ -162,7 +165,7 @@ public final class ProgramForm {
     String path = files.bucket() + "/" + files.path();
     String prefix = files.path();
     boolean exists =
-        Form.at(
+        Form.parseField(
             "with",
             () -> prefix.isEmpty() || Listing.exists(request.files(), files.bucket(), prefix));
     if (!exists) {

@@ -94,7 +94,7 @@ public final class ResultPreview {
                 plan.build().warnings().stream().map(ChangePreview.Section::of),
                 affectedFileLists.stream())
             .toList();
-    if (sections.isEmpty() || preview.covers(sections)) {
+    if (sections.isEmpty() || preview.hasConfirmedAll(sections)) {
       return false;
     }
     Map<String, String> fields = preview.dialogFields(sections, Map.of());

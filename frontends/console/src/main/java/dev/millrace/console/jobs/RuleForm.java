@@ -48,7 +48,7 @@ public final class RuleForm {
   private final ConsoleRequest request;
 
   /// The rule being edited, or empty when a new rule is being created.
-  private final Optional<RuleDefinition> present;
+  private final Optional<RuleDefinition> editedRule;
 
   private final Optional<Explanation> job;
   private final Optional<Location> input;
@@ -60,26 +60,28 @@ public final class RuleForm {
 
   private RuleForm(
       ConsoleRequest request,
-      Optional<RuleDefinition> present,
+      Optional<RuleDefinition> editedRule,
       Optional<Explanation> job,
       Optional<Folder> folder) {
     this.request = request;
-    this.present = present;
+    this.editedRule = editedRule;
     this.job = job;
     Optional<Program> program = job.map(it -> it.job().spec().program());
     this.input =
-        present
+        editedRule
             .map(it -> new Location(it.bucket(), it.path()))
             .or(() -> folder.map(it -> new Location(it.bucket(), it.prefix())));
     this.template =
-        present.flatMap(RuleDefinition::template).or(() -> program.flatMap(RuleForm::templateOf));
+        editedRule
+            .flatMap(RuleDefinition::template)
+            .or(() -> program.flatMap(RuleForm::templateOf));
     this.base =
-        present
+        editedRule
             .flatMap(RuleDefinition::job)
             .map(JobSettings::ofRule)
             .or(() -> job.map(it -> JobSettings.of(it.job().spec()).forRule()))
             .filter(it -> job.isEmpty() || !it.program().isAnalysis());
-    this.options = present.flatMap(RuleDefinition::options).orElse(RuleOptions.USUAL);
+    this.options = editedRule.flatMap(RuleDefinition::options).orElse(RuleOptions.USUAL);
     this.templates = new Templates(request.millrace()).list();
     String path = folder.map(Folder::path).orElse("");
     // The suggested output folder is a sibling of the input folder, such as `scans-results/` for
@@ -91,8 +93,8 @@ public final class RuleForm {
         .put(
             "output",
             output().map(Folder::path).orElse(outputNameBase.replaceFirst("/$", "-results/")))
-        .putLines("include", present.stream().flatMap(it -> it.include().stream()))
-        .putLines("exclude", present.stream().flatMap(it -> it.exclude().stream()))
+        .putLines("include", editedRule.stream().flatMap(it -> it.include().stream()))
+        .putLines("exclude", editedRule.stream().flatMap(it -> it.exclude().stream()))
         .put("quiet", options.quietSeconds() == 0 ? "" : Long.toString(options.quietSeconds()))
         .put("each-version", options.eachVersion())
         .put("prune", options.prune())
@@ -145,8 +147,11 @@ public final class RuleForm {
   }
 
   private static Optional<String> templateOf(Program program) {
-    return program instanceof Program.Instruction named && named.isAnalysis()
-        ? named.arguments().stream().dropWhile(it -> !it.equals("--template")).skip(1).findFirst()
+    return program instanceof Program.Instruction instruction && instruction.isAnalysis()
+        ? instruction.arguments().stream()
+            .dropWhile(it -> !it.equals("--template"))
+            .skip(1)
+            .findFirst()
         : Optional.empty();
   }
 
@@ -156,7 +161,7 @@ public final class RuleForm {
     return templates.stream()
         .filter(it ->
             it.name().equals(stored)
-                || TemplateJson.argument(TemplateJson.parse(it.json())).equals(stored))
+                || TemplateJson.toJobArgument(TemplateJson.parse(it.json())).equals(stored))
         .map(NamedTemplate::name)
         .findFirst()
         .orElse("");
@@ -164,7 +169,7 @@ public final class RuleForm {
 
   /// The output folder of the rule, or of the job if that had one result for each file.
   private Optional<Folder> output() {
-    return present
+    return editedRule
         .map(it -> new Folder(it.outputBucket(), it.outputFolder()))
         .or(() ->
             job.map(it -> it.job().spec())
@@ -173,7 +178,7 @@ public final class RuleForm {
   }
 
   public Optional<RuleDefinition> present() {
-    return present;
+    return editedRule;
   }
 
   public FieldValues fields() {
@@ -224,14 +229,15 @@ public final class RuleForm {
     return Url.of(
         "/jobs/new/rule-options",
         "rule",
-        present.map(RuleDefinition::name).orElse(""),
+        editedRule.map(RuleDefinition::name).orElse(""),
         "job",
         job.map(it -> it.job().id().toString()).orElse(""));
   }
 
   /// A digest of the rule that is edited, to detect that someone else has changed it meanwhile.
   public String revision() {
-    return Sha256.of(present.map(RuleDefinition::toString).orElse("").getBytes(UTF_8)).toString();
+    return Sha256.of(editedRule.map(RuleDefinition::toString).orElse("").getBytes(UTF_8))
+        .toString();
   }
 
   private void show() {
@@ -243,19 +249,19 @@ public final class RuleForm {
       throw MillraceException.invalid(
           "This rule was changed while you were editing it. Reload the page, and make your changes again");
     }
-    Form.inSentences(() -> {
+    Form.withSentenceErrors(() -> {
       RuleDefinition next = read(request.form());
-      boolean unchanged = present.equals(Optional.of(next));
+      boolean unchanged = editedRule.equals(Optional.of(next));
       if (unchanged
           || !respondIfUnconfirmed(
-              request, next, present.isEmpty() ? "Create rule" : "Save rule")) {
+              request, next, editedRule.isEmpty() ? "Create rule" : "Save rule")) {
         save(next);
       }
     });
   }
 
   private void save(RuleDefinition rule) {
-    if (present.isPresent()) {
+    if (editedRule.isPresent()) {
       var change = new RuleChange(rule.name(), Optional.of(rule), Optional.empty());
       request.done(
           "Saved the rule", RulePages.url(request.call(RuleOperations.EDIT_RULE, change).name()));
@@ -313,25 +319,29 @@ public final class RuleForm {
     }
     RuleOptions next = readOptions(form, settings.isEmpty());
     return new RuleDefinition(
-        present.map(RuleDefinition::name).orElseGet(() -> readName(form)),
+        editedRule.map(RuleDefinition::name).orElseGet(() -> readName(form)),
         from.bucket(),
         from.path(),
-        fields.readLines(form, "include", present.map(RuleDefinition::include).orElse(List.of())),
-        fields.readLines(form, "exclude", present.map(RuleDefinition::exclude).orElse(List.of())),
+        fields.readLines(
+            form, "include", editedRule.map(RuleDefinition::include).orElse(List.of())),
+        fields.readLines(
+            form, "exclude", editedRule.map(RuleDefinition::exclude).orElse(List.of())),
         to.bucket(),
         to.prefix(),
         settings.isEmpty() ? Optional.of(readTemplate(form)) : Optional.empty(),
         // Keep the stored JSON if the settings are unchanged. Equal settings can serialize
         // differently, which would count as a change.
-        present.isPresent() && settings.equals(base)
-            ? present.get().job()
+        editedRule.isPresent() && settings.equals(base)
+            ? editedRule.get().job()
             : settings.map(it -> JobJson.withoutFiles(it.program(), it.options())),
-        present.isPresent() && next.equals(options) ? present.get().options() : next.unlessUsual());
+        editedRule.isPresent() && next.equals(options)
+            ? editedRule.get().options()
+            : next.unlessUsual());
   }
 
   private Location readInput(Form form) {
     if (input.isPresent() && !fields.changed(form, "input")) {
-      if (present.isEmpty() && KeyPattern.isIn(input.get().path())) {
+      if (editedRule.isEmpty() && KeyPattern.isIn(input.get().path())) {
         throw Form.invalid(
             "input", "A rule would read the * or ? in this name as a wildcard. Rename the folder");
       }
@@ -350,11 +360,11 @@ public final class RuleForm {
       throw Form.invalid(
           "output", "Enter a folder inside the bucket, such as " + typed + "results/");
     }
-    return Form.at("output", () -> new Folder(typed.bucket(), typed.path()));
+    return Form.parseField("output", () -> new Folder(typed.bucket(), typed.path()));
   }
 
   private Location location(Form form, String field) {
-    Location typed = Form.at(field, () -> Location.parse(form.required(field).strip()));
+    Location typed = Form.parseField(field, () -> Location.parse(form.required(field).strip()));
     if (request.files().buckets().stream().noneMatch(it -> it.name().equals(typed.bucket()))) {
       throw Form.invalid(
           field,
@@ -377,11 +387,12 @@ public final class RuleForm {
       return template.get();
     }
     var stored = new Templates(request.millrace());
-    return Form.at("template", () -> TemplateJson.argument(stored.get(form.required("template"))));
+    return Form.parseField(
+        "template", () -> TemplateJson.toJobArgument(stored.get(form.required("template"))));
   }
 
   private static RuleOptions readOptions(Form form, boolean analysis) {
-    long quiet = Form.at("quiet", () -> form.number("quiet").orElse(0L));
+    long quiet = Form.parseField("quiet", () -> form.number("quiet").orElse(0L));
     if (quiet > MAX_QUIET.toSeconds()) {
       throw Form.invalid("quiet", "Enter at most " + MAX_QUIET.toSeconds() + " seconds (7 days)");
     }

@@ -58,7 +58,7 @@ public record RunCommandLine(String text, String caveat) {
     List<String> words = new ArrayList<>(List.of("millrace", "run"));
     List<String> caveats = new ArrayList<>();
     switch (program) {
-      case Program.Instruction named -> words.add(named.name());
+      case Program.Instruction instruction -> words.add(instruction.name());
       case Program.Executable command -> {
         words.addAll(command(command));
         if (!command.shipped().isEmpty()) {
@@ -76,8 +76,8 @@ public record RunCommandLine(String text, String caveat) {
               || (program instanceof Program.Executable command && command.files());
       words.add("--output=" + Location.SCHEME + (folder ? output.asFolder() : output));
     }
-    if (program instanceof Program.Instruction named) {
-      words.addAll(named.arguments());
+    if (program instanceof Program.Instruction instruction) {
+      words.addAll(instruction.arguments());
     }
     words.addAll(inputs(job, caveats));
     return new RunCommandLine(
@@ -99,9 +99,9 @@ public record RunCommandLine(String text, String caveat) {
     if (cut.unit() == Cut.Unit.RECORDS) {
       String record =
           cut.recordLines() > 0 ? "" + cut.recordLines() : cut.recordStart() + cut.recordEnd();
-      words.add("--" + CommandFields.split(cut) + "=" + record);
+      words.add("--" + CommandFields.splitChoice(cut) + "=" + record);
     } else if (cut.unit() != Cut.Unit.AUTO) {
-      words.add("--split=" + CommandFields.split(cut));
+      words.add("--split=" + CommandFields.splitChoice(cut));
     }
     if (cut.headerLines() > 0) {
       words.add("--header=" + cut.headerLines());
@@ -129,7 +129,7 @@ public record RunCommandLine(String text, String caveat) {
   private static List<String> options(JobSpec spec) {
     JobOptions options = spec.options();
     List<String> words = new ArrayList<>();
-    LimitFields.changed(options.limits(), JobSettings.defaultLimits(spec.program()))
+    LimitFields.differingFromDefaults(options.limits(), JobSettings.defaultLimits(spec.program()))
         .forEach(it -> words.add(it.option(options.limits())));
     if (options.priority() != Priority.NORMAL) {
       words.add("--priority=" + options.priority().word());

@@ -38,7 +38,7 @@ public record StoredEnvironment(String value, String label) {
     return Stream.concat(
             stored, current.map(it -> ObjectRef.current(it.bucket(), it.key())).stream())
         .distinct()
-        .map(it -> new StoredEnvironment(CommandFields.value(it), label(request, it)))
+        .map(it -> new StoredEnvironment(CommandFields.environmentChoice(it), label(request, it)))
         .toList();
   }
 

@@ -21,9 +21,10 @@ public final class InputNames {
 
   /// Returns a description of each job's inputs. Jobs that no longer exist are left out.
   ///
-  /// @param known the descriptions from an earlier call, so that each job's inputs are read only
-  ///   once
-  static Map<JobId, String> of(Jobs source, List<JobProgress> jobs, Map<JobId, String> known) {
+  /// @param cachedDescriptions the descriptions from an earlier call, so that each job's inputs are
+  ///   read only once
+  static Map<JobId, String> of(
+      Jobs source, List<JobProgress> jobs, Map<JobId, String> cachedDescriptions) {
     Map<JobId, String> names = new HashMap<>();
     for (JobProgress progress : jobs) {
       JobId id = progress.job().id();
@@ -33,7 +34,8 @@ public final class InputNames {
               names.put(
                   id,
                   Objects.requireNonNullElseGet(
-                      known.get(id), () -> describe(source.explain(id, NAMED_INPUTS)))));
+                      cachedDescriptions.get(id),
+                      () -> describe(source.explain(id, NAMED_INPUTS)))));
     }
     return names;
   }

@@ -48,7 +48,7 @@ public final class LiveData {
     try {
       return snapshot.latest().orElseGet(snapshot::await)::name;
     } catch (MillraceException e) {
-      return StoreState::unnamed;
+      return StoreState::fallbackName;
     }
   }
 

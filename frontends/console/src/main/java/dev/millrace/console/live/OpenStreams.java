@@ -29,9 +29,9 @@ final class OpenStreams {
   ///
   /// @throws MillraceException BUSY
   synchronized Permit admit(String account) {
-    List<Permit> own = open.stream().filter(it -> it.account.equals(account)).toList();
-    if (own.size() >= MAX_PER_ACCOUNT) {
-      release(own.getFirst());
+    List<Permit> accountStreams = open.stream().filter(it -> it.account.equals(account)).toList();
+    if (accountStreams.size() >= MAX_PER_ACCOUNT) {
+      release(accountStreams.getFirst());
     } else if (open.size() >= MAX_STREAMS) {
       throw new MillraceException(
           ErrorCode.BUSY,

@@ -108,13 +108,13 @@ public record StoreState(
     Optional<String> name =
         machines.stream().filter(it -> it.id().equals(node)).map(Machine::name).findFirst();
     if (name.isEmpty()) {
-      return health.cluster() ? unnamed(node) : "The machine";
+      return health.cluster() ? fallbackName(node) : "The machine";
     }
     boolean unique = machines.stream().filter(it -> it.name().equals(name.get())).count() == 1;
     return unique ? name.get() : name.get() + " " + node.brief();
   }
 
-  static String unnamed(NodeId node) {
+  static String fallbackName(NodeId node) {
     return "Machine " + node.brief();
   }
 

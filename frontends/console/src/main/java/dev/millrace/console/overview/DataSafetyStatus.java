@@ -16,7 +16,7 @@ import java.util.Optional;
 /// @param rest the second half of the sentence, which is shown with less emphasis
 /// @param detail an explanation that accompanies the headline
 public record DataSafetyStatus(String tone, String sentence, String rest, String detail) {
-  private static final int NAMED_BUCKETS = 3;
+  private static final int MAX_LISTED_BUCKETS = 3;
 
   public static DataSafetyStatus of(StoreState state) {
     Health health = state.health();
@@ -103,13 +103,14 @@ public record DataSafetyStatus(String tone, String sentence, String rest, String
     }
     List<String> single = state.singleCopyBuckets();
     if (!single.isEmpty()) {
-      String names = String.join(", ", single.subList(0, Math.min(NAMED_BUCKETS, single.size())));
+      String names =
+          String.join(", ", single.subList(0, Math.min(MAX_LISTED_BUCKETS, single.size())));
       return new DataSafetyStatus(
           "plain",
           "No copies are missing,",
           "but some files have only one.",
           "The storage policy keeps a single copy in %s%s. All other files can survive the loss of a machine."
-              .formatted(names, single.size() > NAMED_BUCKETS ? " and more" : ""));
+              .formatted(names, single.size() > MAX_LISTED_BUCKETS ? " and more" : ""));
     }
     return new DataSafetyStatus(
         "ok",

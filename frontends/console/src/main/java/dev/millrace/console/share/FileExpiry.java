@@ -31,7 +31,7 @@ public record FileExpiry(Link link, long millis, long keepMillis, boolean byLife
   private static final Duration TOLERANCE = Duration.ofHours(1);
 
   /// The maximum number of files that are checked in a link with several files.
-  private static final int CHECKED_FILES = 20;
+  private static final int MAX_CHECKED_FILES = 20;
 
   /// Finds the earliest expiry among a link's files. Returns empty if the files outlast the link,
   /// or if the link is to a folder.
@@ -43,7 +43,7 @@ public record FileExpiry(Link link, long millis, long keepMillis, boolean byLife
         link.expiresMillis()
             .orElse(request.clock().currentMillis() + Duration.ofDays(365).toMillis());
     return files(link)
-        .limit(CHECKED_FILES)
+        .limit(MAX_CHECKED_FILES)
         .flatMap(file -> retentionIfExpiresEarly(request, link, file).stream())
         .min(EARLIEST)
         .map(retention ->
@@ -75,7 +75,7 @@ public record FileExpiry(Link link, long millis, long keepMillis, boolean byLife
 
   /// Handles the button that postpones the expiry of a link's files. It extends their retention,
   /// and responds with a confirmation that replaces the button.
-  static void keep(ConsoleRequest request) {
+  static void extendRetention(ConsoleRequest request) {
     Link link =
         request.call(LinkOperations.GET_LINK, new LinkOperations.LinkId(request.path("id")));
     long untilMillis = of(request, link).map(FileExpiry::keepMillis).orElse(0L);

@@ -40,7 +40,7 @@ public final class LinkPages {
         });
     routes.get(PATH + "/{id}", request -> request.dialog("share/change", link(request)));
     routes.post(PATH + "/{id}", LinkPages::change);
-    routes.post(PATH + "/{id}/keep", FileExpiry::keep);
+    routes.post(PATH + "/{id}/keep", FileExpiry::extendRetention);
     routes.get(PATH + "/{id}/revoke", LinkPages::askToRevoke);
     routes.post(PATH + "/{id}/revoke", LinkPages::revoke);
     routes.get(PATH + "/{id}/files", request -> request.page("share/items", link(request)));

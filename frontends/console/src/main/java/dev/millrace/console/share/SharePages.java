@@ -56,21 +56,21 @@ public final class SharePages {
 
   public static void addTo(Routes routes, Access access, ImagePages images) {
     String template = PublicLinks.PATH + "{token}";
-    routes.open(
+    routes.addPublic(
         "GET", template, request -> new SharePages(access, request).respond(SharePages::get));
-    routes.open(
+    routes.addPublic(
         "POST", template, request -> new SharePages(access, request).respond(SharePages::unlock));
-    routes.open(
+    routes.addPublic(
         "GET",
         template + "/thumbnail",
         request -> new SharePages(access, request).respond(it -> it.thumbnail(images)));
-    routes.open(
+    routes.addPublic(
         "PUT",
         template + "/{name}",
         request -> new SharePages(access, request).respond(it -> it.upload(request.path("name"))));
     // The name can also be passed in the query, because the server rejects paths with an encoded
     // '%'.
-    routes.open(
+    routes.addPublic(
         "PUT",
         template,
         request ->

@@ -28,8 +28,8 @@ public record BarChart(String title, List<Bar> bars) {
   private static BarChart of(ResultTable table, int column) {
     var range =
         table.rows().stream().mapToDouble(row -> number(row.get(column))).summaryStatistics();
-    double least = Math.min(0, range.getMin());
-    double span = Math.max(Double.MIN_NORMAL, Math.max(0, range.getMax()) - least);
+    double axisMin = Math.min(0, range.getMin());
+    double span = Math.max(Double.MIN_NORMAL, Math.max(0, range.getMax()) - axisMin);
     List<Bar> bars = new ArrayList<>();
     for (List<String> row : table.rows()) {
       double value = number(row.get(column));
@@ -37,7 +37,7 @@ public record BarChart(String title, List<Bar> bars) {
           new Bar(
               row.getFirst(),
               Rounding.of(table.columns().get(column), row.get(column)),
-              (Math.min(0, value) - least) / span * 100,
+              (Math.min(0, value) - axisMin) / span * 100,
               Math.abs(value) / span * 100));
     }
     return new BarChart(

@@ -25,7 +25,7 @@ final class GatewayEndpointsTest {
     var given = new KeyFiles(tls.resolve("certificate.pem"), tls.resolve("key.pem"));
     var key = own.key();
     return new GatewayEndpoints(
-        new ServerCertificates(Optional.of(given), own, () -> key)::privateChain, s3);
+        new ServerCertificates(Optional.of(given), own, () -> key)::chainUnlessPubliclyTrusted, s3);
   }
 
   @ParameterizedTest

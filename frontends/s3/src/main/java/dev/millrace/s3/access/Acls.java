@@ -33,7 +33,7 @@ public final class Acls {
   private Acls() {}
 
   /// Returns whether a lowercase header name specifies an ACL.
-  public static boolean isHeader(String name) {
+  public static boolean isAclHeader(String name) {
     return name.equals("x-amz-acl") || name.startsWith("x-amz-grant-");
   }
 
@@ -65,9 +65,9 @@ public final class Acls {
   /// Returns the ACL in the request's headers. Empty if there is none, or if ACLs are ignored for
   /// this request.
   private static Optional<Acl> effectiveAcl(S3Call call, Grantee owner, Grantee bucketOwner) {
-    boolean hasAclHeaders = call.request().headers().keySet().stream().anyMatch(Acls::isHeader);
+    boolean hasAclHeaders = call.request().headers().keySet().stream().anyMatch(Acls::isAclHeader);
     return hasAclHeaders && !call.access().ignoresAcls()
-        ? inHeaders(call, owner, bucketOwner)
+        ? parseHeaders(call, owner, bucketOwner)
         : Optional.empty();
   }
 
@@ -142,7 +142,7 @@ public final class Acls {
   }
 
   private static Acl requested(S3Call call, Grantee owner) {
-    Optional<Acl> inHeaders = inHeaders(call, owner, call.access().rules().acl().owner());
+    Optional<Acl> inHeaders = parseHeaders(call, owner, call.access().rules().acl().owner());
     byte[] body = call.bytes(XML_BYTES);
     if (inHeaders.isPresent() == (body.length > 0)) {
       throw S3Error.INVALID_REQUEST.exception("Give the ACL either in headers or in the body");
@@ -158,21 +158,21 @@ public final class Acls {
   }
 
   private static Entry entry(S3Call call, XmlElement grant) {
-    XmlElement named =
+    XmlElement granteeElement =
         grant.required("Grantee").children().stream()
             .filter(it -> !it.name().equals("DisplayName"))
             .findFirst()
             .orElseThrow(S3Error.MALFORMED_ACL::exception);
     String permission = grant.required("Permission").text();
     return new Entry(
-        grantee(call, named.name(), named.text()),
+        grantee(call, granteeElement.name(), granteeElement.text()),
         Stream.of(Permission.values())
             .filter(it -> it.name().equals(permission))
             .findAny()
             .orElseThrow(S3Error.MALFORMED_ACL::exception));
   }
 
-  private static Optional<Acl> inHeaders(S3Call call, Grantee owner, Grantee bucketOwner) {
+  private static Optional<Acl> parseHeaders(S3Call call, Grantee owner, Grantee bucketOwner) {
     Optional<String> canned = call.header("x-amz-acl");
     List<String> headers =
         call.request().headers().keySet().stream()

@@ -64,7 +64,7 @@ public final class AdminApi {
   /// Returns whether a request is an admin call. The host name is deliberately ignored: if it
   /// addresses a bucket (`BUCKET.example.com`), the call would otherwise be stored as an object in
   /// that bucket.
-  public static boolean isFor(S3Request request) {
+  public static boolean isAdminRequest(S3Request request) {
     return PATH.matcher(request.rawPath()).matches();
   }
 
@@ -82,7 +82,7 @@ public final class AdminApi {
     OptionalLong length = exchange.announcesBody() ? exchange.bodyBytes() : OptionalLong.of(0);
     byte[] body = new Payload(request, signer, exchange::body, length, true).bytes(BODY_BYTES);
     // The key may have been revoked while the body was being received.
-    Caller caller = signer.present(access);
+    Caller caller = signer.refreshCaller(access);
     var call =
         new AdminCall(
             access.administration(caller),

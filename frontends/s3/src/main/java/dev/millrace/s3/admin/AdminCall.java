@@ -105,23 +105,23 @@ record AdminCall(
   /// @param millraceNameByMinioName maps MinIO names to Millrace names
   private static <T> Map<String, T> byName(
       List<T> all, Function<T, String> name, Map<String, String> millraceNameByMinioName) {
-    Map<String, T> own = all.stream().collect(Collectors.toMap(name, it -> it));
-    Map<String, T> named = new TreeMap<>(own);
-    named.keySet().removeAll(Set.copyOf(millraceNameByMinioName.values()));
-    millraceNameByMinioName.forEach(
-        (minioName, millraceName) -> named.compute(minioName, (_, _) -> own.get(millraceName)));
-    return named;
+    Map<String, T> byMillraceName = all.stream().collect(Collectors.toMap(name, it -> it));
+    Map<String, T> byApiName = new TreeMap<>(byMillraceName);
+    byApiName.keySet().removeAll(Set.copyOf(millraceNameByMinioName.values()));
+    millraceNameByMinioName.forEach((minioName, millraceName) ->
+        byApiName.compute(minioName, (_, _) -> byMillraceName.get(millraceName)));
+    return byApiName;
   }
 
   User user(String name) {
-    return Optional.ofNullable(users().get(name)).orElseThrow(() -> missing("user", name));
+    return Optional.ofNullable(users().get(name)).orElseThrow(() -> notFoundError("user", name));
   }
 
   Group group(String name) {
-    return Optional.ofNullable(groups().get(name)).orElseThrow(() -> missing("group", name));
+    return Optional.ofNullable(groups().get(name)).orElseThrow(() -> notFoundError("group", name));
   }
 
-  static MillraceException missing(String noun, String name) {
+  static MillraceException notFoundError(String noun, String name) {
     return new MillraceException(
         ErrorCode.NO_SUCH_RECORD,
         "The specified " + noun + " does not exist: '" + Text.printable(name) + "'");

@@ -41,7 +41,7 @@ record AdminPolicies(AdminCall call) {
     String name = call.parameter("name");
     JsonNode document =
         Optional.ofNullable(documents().get(name))
-            .orElseThrow(() -> AdminCall.missing("policy", name));
+            .orElseThrow(() -> AdminCall.notFoundError("policy", name));
     return AdminCall.json(
         call.request().parameter("v").isPresent()
             ? Map.of("PolicyName", name, "Policy", document)
@@ -82,11 +82,11 @@ record AdminPolicies(AdminCall call) {
   }
 
   private List<String> requireExistingPolicies(Stream<String> names) {
-    Set<String> present = documents().keySet();
+    Set<String> existing = documents().keySet();
     List<String> all = names.distinct().toList();
     for (String name : all) {
-      if (!present.contains(name)) {
-        throw AdminCall.missing("policy", name);
+      if (!existing.contains(name)) {
+        throw AdminCall.notFoundError("policy", name);
       }
     }
     return all;

@@ -158,7 +158,7 @@ record AdminUsers(AdminCall call) {
     JsonNode policy = key.path("policy");
     var keySettings =
         new CreateKey(
-            Optional.of(parent(key.path("targetUser").asText(""))),
+            Optional.of(owningAccount(key.path("targetUser").asText(""))),
             (key.path("name").asText("") + " " + key.path("description").asText("")).strip(),
             endMillis(key.path("expiration").asText("")).map(end -> end - nowMillis),
             Optional.empty(),
@@ -207,7 +207,7 @@ record AdminUsers(AdminCall call) {
 
   /// Returns the name of the account that owns a service account. An empty name, or the caller's
   /// own access key, means the caller.
-  private String parent(String name) {
+  private String owningAccount(String name) {
     return name.isEmpty() || name.equals(call.caller().credential())
         ? call.caller().name()
         : call.user(name).name();
@@ -231,13 +231,13 @@ record AdminUsers(AdminCall call) {
     return serviceAccounts()
         .filter(it -> it.accessKey().equals(id))
         .findFirst()
-        .orElseThrow(() -> AdminCall.missing("service account", id));
+        .orElseThrow(() -> AdminCall.notFoundError("service account", id));
   }
 
   Response keys() {
     // MinIO's Java client fails if an entry has any field besides `accessKey` and `expiration`.
     boolean brief = call.request().header("user-agent").orElse("").contains("minio-java");
-    String parent = parent(call.request().parameter("user").orElse(""));
+    String parent = owningAccount(call.request().parameter("user").orElse(""));
     return call.encrypted(
         Map.of(
             "accounts",

@@ -38,7 +38,7 @@ final class CanonicalRequest {
   static List<String> paths(S3Request request) {
     String sent = request.rawPath();
     String encoded = UriCoding.encodePath(UriCoding.decode(sent));
-    return encoded.equals(sent) ? List.of(sent) : List.of(encoded, UriCoding.bytesOf(sent));
+    return encoded.equals(sent) ? List.of(sent) : List.of(encoded, UriCoding.toHeaderValue(sent));
   }
 
   /// Builds the canonical query string. The values of a repeated parameter keep their order,

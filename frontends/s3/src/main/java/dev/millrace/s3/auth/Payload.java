@@ -71,7 +71,7 @@ public final class Payload extends BlockInput {
           signatures =
               Optional.of(
                   signer
-                      .chunks()
+                      .chunkSignatures()
                       .orElseThrow(() ->
                           S3Error.INVALID_REQUEST.exception(
                               "Signed chunks need a signed request")));

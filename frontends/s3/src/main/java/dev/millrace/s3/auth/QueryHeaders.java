@@ -41,9 +41,9 @@ public final class QueryHeaders {
           String name = parameter.toLowerCase(Locale.ROOT);
           boolean isHeader =
               name.startsWith("x-amz-")
-                  || (!request.reads() && !text.isEmpty() && isStandard(name));
+                  || (!request.isReadOnly() && !text.isEmpty() && isStandard(name));
           if (isHeader && !isSignatureParameter(request, parameter)) {
-            add(headers, name, UriCoding.bytesOf(text));
+            add(headers, name, UriCoding.toHeaderValue(text));
           }
         });
     // The JavaScript SDK signs the checksum of an empty body into the URL of every upload, so

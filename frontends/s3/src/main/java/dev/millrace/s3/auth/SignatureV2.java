@@ -57,7 +57,7 @@ final class SignatureV2 {
   }
 
   /// Verifies the signature of an `Authorization` header. The caller must check that the request
-  /// time (`millis`) is recent.
+  /// time (`requestTimeMillis`) is recent.
   static void verifyHeader(S3Request request, String secret, String signature) {
     String date = request.header("x-amz-date").isPresent() ? "" : request.header("date").orElse("");
     verifyRequest(request, date, secret, signature);
@@ -117,7 +117,7 @@ final class SignatureV2 {
                 .anyMatch(it -> isSignedParameter(it.split("=", 2)[0]))) {
               throw needsVersion4(name);
             }
-            pairs.put(name, value.isEmpty() ? name : name + "=" + UriCoding.bytesOf(value));
+            pairs.put(name, value.isEmpty() ? name : name + "=" + UriCoding.toHeaderValue(value));
           }
         });
     return pairs.isEmpty() ? "" : "?" + String.join("&", pairs.values());

@@ -159,7 +159,7 @@ public final class Signatures {
             unsigned);
       }
     }
-    if (!request.reads()
+    if (!request.isReadOnly()
         && unverified.payloadHash.equals(EMPTY_BODY_HASH)
         && request.header(CONTENT_SHA256).isEmpty()) {
       throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception(
@@ -230,21 +230,21 @@ public final class Signatures {
         name ->
             Optional.ofNullable(fields.get(name))
                 .orElseThrow(S3Error.AUTHORIZATION_HEADER_MALFORMED::exception);
-    Optional<String> stamp = request.header("x-amz-date");
+    Optional<String> amzDate = request.header("x-amz-date");
     long millis =
-        (stamp.isPresent()
-                ? stamp.flatMap(Signatures::millis)
+        (amzDate.isPresent()
+                ? amzDate.flatMap(Signatures::parseTimeMillis)
                 : request
                     .header("date")
                     .flatMap(date ->
                         HttpDate.parseSeconds(date)
                             .map(seconds -> seconds * 1000)
-                            .or(() -> millis(date))))
+                            .or(() -> parseTimeMillis(date))))
             .orElseThrow(() ->
                 S3Error.ACCESS_DENIED.exception(
                     "The request needs a valid x-amz-date or Date header"));
     requireRecent(millis);
-    String time = stamp.orElseGet(() -> TIME.format(Instant.ofEpochMilli(millis)));
+    String time = amzDate.orElseGet(() -> TIME.format(Instant.ofEpochMilli(millis)));
     return new UnverifiedSignature(
         Signer.Kind.HEADER,
         Credential.parse(
@@ -266,7 +266,8 @@ public final class Signatures {
     String time = field.apply("X-Amz-Date");
     long ageMillis =
         clock.currentMillis()
-            - millis(time).orElseThrow(() -> malformed.exception("X-Amz-Date is not a time"));
+            - parseTimeMillis(time)
+                .orElseThrow(() -> malformed.exception("X-Amz-Date is not a time"));
     String lifetimeSeconds = field.apply("X-Amz-Expires");
     if (!lifetimeSeconds.matches("\\d{1,9}")
         || Long.parseLong(lifetimeSeconds) > LONGEST_LIFETIME.toSeconds()) {
@@ -309,7 +310,7 @@ public final class Signatures {
         .toList();
   }
 
-  private static Optional<Long> millis(String time) {
+  private static Optional<Long> parseTimeMillis(String time) {
     try {
       return Optional.of(TIME.parse(time, Instant::from).toEpochMilli());
     } catch (DateTimeException | ArithmeticException _) {

@@ -67,7 +67,7 @@ public final class Signer {
 
   /// Looks up the caller again, with the permissions that its access key has now. Fails if the key
   /// has since been replaced by one with the same id and a different secret.
-  public Caller present(S3Access access) {
+  public Caller refreshCaller(S3Access access) {
     S3Access.Key currentKey = access.key(caller().credential(), caller().address());
     if (!currentKey.secret().equals(key.secret())) {
       throw S3Error.INVALID_ACCESS_KEY_ID.exception();
@@ -109,7 +109,7 @@ public final class Signer {
     return kind;
   }
 
-  Optional<ChunkSignatures> chunks() {
+  Optional<ChunkSignatures> chunkSignatures() {
     return chunkSignatures;
   }
 }

@@ -89,7 +89,7 @@ public final class CallAccess {
   }
 
   /// Subscribes to the bucket's events. The handler must send the client only the events whose keys
-  /// match [#listedKeys].
+  /// match [#listableKeys].
   public BucketEvents.Watch watch(EventFilter filter) {
     return events(S3Action.LISTEN_BUCKET_NOTIFICATION).watch(call.caller(), call.bucket(), filter);
   }
@@ -103,7 +103,7 @@ public final class CallAccess {
 
   /// Returns a predicate for the keys under the request's prefix that a listing would show to the
   /// caller.
-  public Predicate<String> listedKeys() {
+  public Predicate<String> listableKeys() {
     return access.listedKeys(
         call.caller(),
         new S3Access.Attempt(
@@ -126,7 +126,7 @@ public final class CallAccess {
 
   /// Whether deleting the request's object would leave nothing behind: no other version of it, and
   /// no key that has its key as a folder prefix.
-  public boolean isPlainObject() {
+  public boolean isSingleVersionWithoutChildren() {
     var _ = call.permittedAction();
     return access.isPlainObject(call.bucket(), call.key().value());
   }

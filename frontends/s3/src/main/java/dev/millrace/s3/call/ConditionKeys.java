@@ -33,7 +33,8 @@ record ConditionKeys(
   List<String> values(String key) {
     if (key.startsWith("s3:requestobjecttag")) {
       Map<String, String> tags =
-          S3Request.parameters(UriCoding.textOf(request.header("x-amz-tagging").orElse("")));
+          S3Request.parameters(
+              UriCoding.fromHeaderValue(request.header("x-amz-tagging").orElse("")));
       return key.contains("/")
           ? Optional.ofNullable(tags.get(key.substring(key.indexOf('/') + 1))).stream().toList()
           : List.copyOf(tags.keySet());
@@ -50,7 +51,8 @@ record ConditionKeys(
           case "s3:x-amz-copy-source" ->
               request
                   .header(key.substring(3))
-                  .map(it -> UriCoding.decode(UriCoding.textOf(it)).replaceFirst("^/", ""));
+                  .map(
+                      it -> UriCoding.decode(UriCoding.fromHeaderValue(it)).replaceFirst("^/", ""));
           case "s3:prefix", "s3:delimiter", "s3:max-keys" ->
               LISTINGS.contains(action) ? request.parameter(key.substring(3)) : Optional.empty();
           default ->

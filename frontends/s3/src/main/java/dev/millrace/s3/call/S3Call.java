@@ -67,7 +67,7 @@ public final class S3Call {
 
   private @Nullable Millrace permittedStore;
   private Optional<S3Action> action = Optional.empty();
-  private Optional<Function<Map<String, String>, Response>> ownResponse = Optional.empty();
+  private Optional<Function<Map<String, String>, Response>> replacementResponse = Optional.empty();
 
   /// @param responseHeaders the headers to send with any response, including an error
   public S3Call(
@@ -133,7 +133,7 @@ public final class S3Call {
 
   /// Returns whether the request may carry a secret, because it arrived over HTTPS or from this
   /// machine.
-  public boolean confidential() {
+  public boolean isConfidential() {
     return exchange.confidential();
   }
 
@@ -172,7 +172,7 @@ public final class S3Call {
   /// another user created a bucket with this name.
   public void recheckPermissions() {
     if (caller.signedIn()) {
-      caller = signer.present(access);
+      caller = signer.refreshCaller(access);
     }
     action.ifPresent(this::permitMainAction);
   }
@@ -270,7 +270,7 @@ public final class S3Call {
   /// Returns the object in `x-amz-copy-source`, after checking that the caller may read it.
   public CopySource copySource() {
     String text = header("x-amz-copy-source").orElse("");
-    String[] parts = UriCoding.textOf(text).split("\\?versionId=", 2);
+    String[] parts = UriCoding.fromHeaderValue(text).split("\\?versionId=", 2);
     String[] names = UriCoding.decode(parts[0]).replaceFirst("^/", "").split("/", 2);
     if (names.length < 2 || names[1].isEmpty()) {
       throw S3Error.INVALID_ARGUMENT.exception("x-amz-copy-source must be BUCKET/KEY");
@@ -294,7 +294,7 @@ public final class S3Call {
   /// Sends a response without a body.
   public void respond(int status) {
     exchange.respond(
-        ownResponse
+        replacementResponse
             .map(it -> it.apply(responseHeaders))
             .orElseGet(() -> new Response(status, responseHeaders, EMPTY)));
   }
@@ -302,7 +302,7 @@ public final class S3Call {
   /// Overrides the bodiless response that the handler will send. The function `response` builds the
   /// replacement from the response headers. Form uploads use this to send a redirect, for example.
   public void replaceResponse(Function<Map<String, String>, Response> response) {
-    ownResponse = Optional.of(response);
+    replacementResponse = Optional.of(response);
   }
 
   /// Sends an XML document with status 200.

@@ -27,7 +27,7 @@ public final class EventStream {
             call.request().values(S3Request.EVENTS),
             call.parameter("prefix").orElse(""),
             call.parameter("suffix").orElse(""));
-    var _ = call.access().listedKeys();
+    var _ = call.access().listableKeys();
     try (BucketEvents.Watch watch = call.access().watch(filter)) {
       call.responseHeader("Cache-Control", "no-cache");
       call.responseHeader("X-Accel-Buffering", "no");
@@ -46,7 +46,7 @@ public final class EventStream {
       // Check the permissions after reading the events, so that no event that follows a revocation
       // is shown.
       call.resetAndRecheckPermissions();
-      Predicate<String> mayListKey = call.access().listedKeys();
+      Predicate<String> mayListKey = call.access().listableKeys();
       for (BucketEvents.Message message : messages) {
         if (mayListKey.test(message.key())) {
           body.write(message.json().toArray());

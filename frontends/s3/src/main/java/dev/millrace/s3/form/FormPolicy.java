@@ -99,7 +99,7 @@ record FormPolicy(long leastBytes, long mostBytes) {
   }
 
   /// Wraps the file in a stream that fails before its end if the size is outside the allowed range.
-  InputStream limit(InputStream file) {
+  InputStream enforceSizeRange(InputStream file) {
     return new BlockInput() {
       private long position;
 

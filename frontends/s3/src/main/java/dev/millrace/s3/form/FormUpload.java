@@ -82,7 +82,7 @@ public final class FormUpload {
         fields,
         signer,
         new S3Request("PUT", post.rawPath(), post.bucket(), key, Map.of(), headers(post, fields)),
-        policy.limit(parts));
+        policy.enforceSizeRange(parts));
   }
 
   private static Map<String, String> fields(FormParts parts) throws IOException {
@@ -126,7 +126,7 @@ public final class FormUpload {
           throw S3Error.INVALID_ARGUMENT.exception(
               "The field '" + Text.printable(name) + "' is not a valid header");
         }
-        headers.put(name.equals("acl") ? "x-amz-acl" : name, UriCoding.bytesOf(value));
+        headers.put(name.equals("acl") ? "x-amz-acl" : name, UriCoding.toHeaderValue(value));
       }
     });
     return headers;

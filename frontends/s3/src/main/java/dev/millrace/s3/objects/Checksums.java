@@ -62,18 +62,18 @@ final class Checksums {
   }
 
   /// Returns the kind of checksum that a new upload asks for, as a checksum without a value.
-  static Optional<Checksum> ofUpload(S3Call call) {
-    Optional<ChecksumAlgorithm> named = call.header(ALGORITHM).map(ChecksumAlgorithm::named);
-    if (named.isEmpty() && call.header(TYPE).isPresent()) {
+  static Optional<Checksum> requestedForUpload(S3Call call) {
+    Optional<ChecksumAlgorithm> requested = call.header(ALGORITHM).map(ChecksumAlgorithm::named);
+    if (requested.isEmpty() && call.header(TYPE).isPresent()) {
       throw S3Error.INVALID_REQUEST.exception(TYPE + " needs " + ALGORITHM);
     }
-    return named.map(algorithm -> kind(algorithm, call.header(TYPE)));
+    return requested.map(algorithm -> placeholder(algorithm, call.header(TYPE)));
   }
 
   /// Validates a checksum type, and returns a placeholder checksum that records only the algorithm
   /// and type. Its value is `-` for a composite checksum, and empty otherwise. `CRC64NVME` must be
   /// full-object, the other CRCs can be either, and all other algorithms must be composite.
-  static Checksum kind(ChecksumAlgorithm algorithm, Optional<String> requestedType) {
+  static Checksum placeholder(ChecksumAlgorithm algorithm, Optional<String> requestedType) {
     boolean onlyFull = algorithm == ChecksumAlgorithm.CRC64NVME;
     String type = requestedType.orElse(onlyFull ? FULL : COMPOSITE);
     if (type.equals(FULL)
@@ -105,7 +105,7 @@ final class Checksums {
         crc = shift(algorithm, crc, part.sizeBytes()) ^ new BigInteger(1, value).longValue();
       }
     }
-    byte[] whole =
+    byte[] combined =
         kind.composite()
             ? hasher.finish()
             : Arrays.copyOfRange(
@@ -114,7 +114,8 @@ final class Checksums {
                 Long.BYTES);
     return new Checksum(
         kind.algorithm(),
-        Base64.getEncoder().encodeToString(whole) + (kind.composite() ? "-" + parts.size() : ""));
+        Base64.getEncoder().encodeToString(combined)
+            + (kind.composite() ? "-" + parts.size() : ""));
   }
 
   /// Returns what a CRC contributes to the combined CRC when `followingBytes` more bytes follow it.

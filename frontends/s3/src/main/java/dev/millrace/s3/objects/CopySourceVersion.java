@@ -20,19 +20,22 @@ import java.util.function.Function;
 /// @param key the customer-provided key (SSE-C) that decrypts the source
 record CopySourceVersion(ObjectStore.Found found, ObjectInfo info, Optional<Bytes> key) {
   static CopySourceVersion of(S3Call call) {
-    S3Call.CopySource named = call.copySource();
+    S3Call.CopySource source = call.copySource();
     ObjectStore.Found found =
         call.files()
             .objects()
-            .find(new ObjectRef(named.bucket(), named.key(), named.version().map(Versions::parse)));
+            .find(
+                new ObjectRef(
+                    source.bucket(), source.key(), source.version().map(Versions::parse)));
     if (!(found.info() instanceof ObjectInfo info)) {
-      throw named.version().isPresent()
+      throw source.version().isPresent()
           ? S3Error.INVALID_REQUEST.exception("The source of a copy can't be a delete marker")
           : S3Error.NO_SUCH_KEY.exception();
     }
-    call.recheckPermissions(named, info.details());
+    call.recheckPermissions(source, info.details());
     Optional<Bytes> key =
-        Encryptions.keyFor(call, Encryptions.SOURCE_CUSTOMER, info.details().encryption());
+        Encryptions.requireMatchingCustomerKey(
+            call, Encryptions.SOURCE_CUSTOMER, info.details().encryption());
     if (!Conditions.checkReadConditions(call, "x-amz-copy-source-", info)) {
       throw S3Error.PRECONDITION_FAILED.exception();
     }

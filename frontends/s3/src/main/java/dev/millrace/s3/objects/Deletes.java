@@ -30,16 +30,16 @@ public final class Deletes {
   private Deletes() {}
 
   public static void deleteObject(S3Call call) {
-    if (call.request().flag(FORCE) && !call.access().isPlainObject()) {
+    if (call.request().flag(FORCE) && !call.access().isSingleVersionWithoutChildren()) {
       throw S3Exception.notImplemented("A forced delete of a folder, or of all versions,");
     }
     Optional<String> requestedVersionId = call.parameter("versionId");
     ObjectCondition condition = Conditions.ofDelete(call);
     Conditions.permitDelete(call, call.key().value(), requestedVersionId, condition);
-    boolean bypass = Locks.bypasses(call, call.key().value());
+    boolean bypass = Locks.bypassesGovernance(call, call.key().value());
     ObjectStore.Deleted deleted =
         call.files().objects().delete(Versions.ref(call), condition, bypass);
-    Optional<String> marker = marker(deleted, requestedVersionId);
+    Optional<String> marker = deleteMarkerId(deleted, requestedVersionId);
     marker.ifPresent(_ -> call.responseHeader("x-amz-delete-marker", "true"));
     marker
         .or(() -> requestedVersionId)
@@ -48,7 +48,7 @@ public final class Deletes {
   }
 
   /// The id of the delete marker that was added or removed.
-  private static Optional<String> marker(
+  private static Optional<String> deleteMarkerId(
       ObjectStore.Deleted deleted, Optional<String> requestedVersionId) {
     return switch (deleted.what()) {
       case NOTHING, VERSION_REMOVED -> Optional.empty();
@@ -59,7 +59,7 @@ public final class Deletes {
   }
 
   /// The outcome of one entry in a `DeleteObjects` request.
-  private record Outcome(Optional<String> marker, Optional<S3Exception> failure) {}
+  private record Outcome(Optional<String> deleteMarkerId, Optional<S3Exception> failure) {}
 
   /// Handles `DeleteObjects`. Permissions are checked separately for each key.
   public static void deleteObjects(S3Call call) {
@@ -80,7 +80,7 @@ public final class Deletes {
             .add("Key", objects.get(i).text("Key"))
             .add("VersionId", version(objects.get(i)));
         outcome
-            .marker()
+            .deleteMarkerId()
             .ifPresent(id -> xml.add("DeleteMarker", true).add("DeleteMarkerVersionId", id));
         outcome
             .failure()
@@ -113,12 +113,12 @@ public final class Deletes {
           new ObjectRef(call.bucket(), S3Request.objectKey(name), version.map(Versions::parse));
       call.permit(S3Action.DELETE_OBJECT, ref.bucket(), name, version);
       Conditions.permitDelete(call, name, version, condition);
-      boolean bypass = Locks.bypasses(call, name);
+      boolean bypass = Locks.bypassesGovernance(call, name);
       ObjectStore objects = call.files().objects();
       return () -> {
         try {
           return new Outcome(
-              marker(objects.delete(ref, condition, bypass), version), Optional.empty());
+              deleteMarkerId(objects.delete(ref, condition, bypass), version), Optional.empty());
         } catch (MillraceException e) {
           return failed(e);
         }

@@ -61,7 +61,7 @@ public final class Encryptions {
     if (algorithm.isEmpty() && text.isEmpty() && md5.isEmpty()) {
       return Optional.empty();
     }
-    if (!call.confidential()) {
+    if (!call.isConfidential()) {
       throw S3Error.INVALID_REQUEST.exception("Customer-provided keys require HTTPS");
     }
     byte[] key;
@@ -83,7 +83,7 @@ public final class Encryptions {
 
   /// Reads the customer-provided key for a stored object, and fails unless it is the one that
   /// decrypts the object.
-  static Optional<Bytes> keyFor(S3Call call, String prefix, Encryption stored) {
+  static Optional<Bytes> requireMatchingCustomerKey(S3Call call, String prefix, Encryption stored) {
     Optional<Bytes> key = customerKey(call, prefix);
     if (!stored.opensWith(key)) {
       throw S3Error.INVALID_REQUEST.exception(

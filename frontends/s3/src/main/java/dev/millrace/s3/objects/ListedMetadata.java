@@ -46,7 +46,9 @@ final class ListedMetadata {
 
   private static void addHeaders(ObjectInfo info, XmlWriter xml) {
     Map<String, String> all = new TreeMap<>(Map.of("content-type", ObjectReads.DEFAULT_TYPE));
-    info.details().headers().forEach((name, value) -> all.put(name, UriCoding.textOf(value)));
+    info.details()
+        .headers()
+        .forEach((name, value) -> all.put(name, UriCoding.fromHeaderValue(value)));
     info.metadata()
         .forEach((name, value) -> all.put(capitalized(NewObjects.METADATA + name), value));
     all.keySet().removeIf(XML_NAME.asMatchPredicate().negate());

@@ -170,7 +170,7 @@ public final class Listings {
         }
       }
       if (includeOwner) {
-        ObjectAcls.owner(call, xml, "Owner", "");
+        ObjectAcls.addOwner(call, xml, "Owner", "");
       }
       xml.close();
     }
@@ -251,8 +251,8 @@ public final class Listings {
         .add("UploadId", upload.id().toString())
         .add("StorageClass", "STANDARD")
         .add("Initiated", XmlWriter.time(upload.createdMillis()));
-    ObjectAcls.owner(call, xml, "Initiator", upload.acl());
-    ObjectAcls.owner(call, xml, "Owner", upload.acl());
+    ObjectAcls.addOwner(call, xml, "Initiator", upload.acl());
+    ObjectAcls.addOwner(call, xml, "Owner", upload.acl());
     xml.close();
   }
 }

@@ -76,24 +76,25 @@ public final class Locks {
   }
 
   /// Whether the request asks to bypass governance for a key, and the caller may do so.
-  static boolean bypasses(S3Call call, String key) {
+  static boolean bypassesGovernance(S3Call call, String key) {
     return call.header(BYPASS).orElse("").equalsIgnoreCase("true")
         && call.tryPermit(S3Action.BYPASS_GOVERNANCE_RETENTION, key, Optional.empty());
   }
 
   /// Rejects a `CompleteMultipartUpload` request that asks for a lock that the upload wasn't
   /// started with.
-  static void requireSame(S3Call call, ObjectLock uploadLock) {
-    ObjectLock asked = of(call);
-    if ((asked.legalHold() && !uploadLock.legalHold())
-        || (asked.retention().isPresent() && !asked.retention().equals(uploadLock.retention()))) {
+  static void requireSameAsUpload(S3Call call, ObjectLock uploadLock) {
+    ObjectLock requested = of(call);
+    if ((requested.legalHold() && !uploadLock.legalHold())
+        || (requested.retention().isPresent()
+            && !requested.retention().equals(uploadLock.retention()))) {
       throw S3Error.INVALID_REQUEST.exception(
           "Object lock must be specified when the upload is created");
     }
   }
 
   /// Adds the response headers for the parts of a lock that the caller may read.
-  static void describe(S3Call call, ObjectLock lock, Map<String, String> headers) {
+  static void addResponseHeaders(S3Call call, ObjectLock lock, Map<String, String> headers) {
     if (lock.retention().isPresent()
         && call.tryPermit(S3Action.GET_OBJECT_RETENTION, call.key().value(), Optional.empty())) {
       headers.put(MODE, lock.retention().get().mode().name());
@@ -170,7 +171,7 @@ public final class Locks {
                     xml.required("Mode").text(),
                     xml.required("RetainUntilDate").text(),
                     S3Error.MALFORMED_XML));
-    amend(call, new Amendment.Retain(retention, bypasses(call, call.key().value())));
+    amend(call, new Amendment.Retain(retention, bypassesGovernance(call, call.key().value())));
   }
 
   public static void getLegalHold(S3Call call) {

@@ -43,22 +43,22 @@ public final class Multiparts {
   private Multiparts() {}
 
   public static void create(S3Call call) {
-    ObjectStore.NewObject asked = NewObjects.of(call);
-    Optional<Checksum> kind = Checksums.ofUpload(call);
+    ObjectStore.NewObject requested = NewObjects.of(call);
+    Optional<Checksum> kind = Checksums.requestedForUpload(call);
     Conditions.checkAtStart(call);
     MultipartUpload upload =
         call.files()
             .objects()
             .begin(
                 new ObjectStore.NewObject(
-                    asked.bucket(),
-                    asked.key(),
-                    asked.metadata(),
-                    asked
+                    requested.bucket(),
+                    requested.key(),
+                    requested.metadata(),
+                    requested
                         .details()
                         .withContent(kind, List.of())
-                        .withAcl(Acls.ofNewUpload(call, asked.details().acl())),
-                    asked.customerKey()));
+                        .withAcl(Acls.ofNewUpload(call, requested.details().acl())),
+                    requested.customerKey()));
     Encryptions.addResponseHeaders(call, upload.details().encryption());
     kind.ifPresent(it -> {
       call.responseHeader(Checksums.ALGORITHM, it.algorithm());
@@ -100,7 +100,8 @@ public final class Multiparts {
 
   private static Optional<Bytes> key(S3Call call, MultipartUpload upload) {
     Optional<Bytes> key =
-        Encryptions.keyFor(call, Encryptions.CUSTOMER, upload.details().encryption());
+        Encryptions.requireMatchingCustomerKey(
+            call, Encryptions.CUSTOMER, upload.details().encryption());
     Encryptions.addResponseHeaders(call, upload.details().encryption());
     return key;
   }
@@ -164,13 +165,13 @@ public final class Multiparts {
   }
 
   public static void complete(S3Call call) {
-    NavigableMap<Integer, XmlElement> listed = listed(call.xml("CompleteMultipartUpload"));
+    NavigableMap<Integer, XmlElement> listed = listedParts(call.xml("CompleteMultipartUpload"));
     ObjectCondition condition = Conditions.ofWrite(call);
     ObjectInfo stored =
         withUpload(
             call,
             upload -> {
-              Locks.requireSame(call, upload.details().lock());
+              Locks.requireSameAsUpload(call, upload.details().lock());
               return upload.complete(
                   List.copyOf(listed.keySet()),
                   parts -> validateParts(call, upload, listed, parts),
@@ -189,13 +190,13 @@ public final class Multiparts {
   /// Checks the customer-provided key. As in AWS, a completion without checksums may omit it.
   private static void requireKey(S3Call call, Encryption encryption, boolean checksums) {
     if (checksums || call.header(Encryptions.CUSTOMER + "key").isPresent()) {
-      var _ = Encryptions.keyFor(call, Encryptions.CUSTOMER, encryption);
+      var _ = Encryptions.requireMatchingCustomerKey(call, Encryptions.CUSTOMER, encryption);
     }
   }
 
   /// Returns the parts that the client lists, by number. If a number is repeated, the later entry
   /// wins.
-  private static NavigableMap<Integer, XmlElement> listed(XmlElement request) {
+  private static NavigableMap<Integer, XmlElement> listedParts(XmlElement request) {
     NavigableMap<Integer, XmlElement> listed = new TreeMap<>();
     for (XmlElement part : request.allowOnly("Part").all("Part")) {
       int number = Parameters.partNumber(part.required("PartNumber").text());
@@ -298,16 +299,17 @@ public final class Multiparts {
         Stream.of(ChecksumAlgorithm.values())
             .filter(it -> call.header(it.header()).isPresent())
             .toList();
-    Optional<Checksum> whole =
+    Optional<Checksum> objectChecksum =
         upload
             .details()
             .checksum()
             .or(() ->
                 sent.stream()
                     .findFirst()
-                    .map(algorithm -> Checksums.kind(algorithm, call.header(Checksums.TYPE))))
+                    .map(
+                        algorithm -> Checksums.placeholder(algorithm, call.header(Checksums.TYPE))))
             .map(kind -> Checksums.join(kind, parts));
-    whole.ifPresent(it -> {
+    objectChecksum.ifPresent(it -> {
       // Clients send a composite checksum with or without the number of parts.
       List<String> forms = List.of(it.value(), it.value().replaceFirst("-.*", ""));
       if (!call.header(Checksums.TYPE).orElse(Checksums.type(it)).equals(Checksums.type(it))
@@ -318,7 +320,7 @@ public final class Multiparts {
         throw S3Error.BAD_DIGEST.exception("The parts do not have the checksum that was sent");
       }
     });
-    return whole;
+    return objectChecksum;
   }
 
   public static void abort(S3Call call) {
@@ -348,8 +350,8 @@ public final class Multiparts {
                 page.entries().isEmpty() ? marker : page.entries().getLast().number())
             .add("MaxParts", pageSize)
             .add("IsTruncated", !page.last());
-    ObjectAcls.owner(call, xml, "Initiator", upload.details().acl());
-    ObjectAcls.owner(call, xml, "Owner", upload.details().acl());
+    ObjectAcls.addOwner(call, xml, "Initiator", upload.details().acl());
+    ObjectAcls.addOwner(call, xml, "Owner", upload.details().acl());
     upload
         .details()
         .checksum()

@@ -30,7 +30,7 @@ public final class NewObjects {
   private NewObjects() {}
 
   /// Returns the `x-amz-` headers that [#of] supports, plus the given ones.
-  public static String[] headers(String... further) {
+  public static String[] supportedHeaders(String... further) {
     return Stream.concat(
             Stream.of(
                 METADATA + "*",
@@ -118,7 +118,7 @@ public final class NewObjects {
     for (Map.Entry<String, String> header : call.request().headers().entrySet()) {
       if (header.getKey().startsWith(METADATA)) {
         String name = header.getKey().substring(METADATA.length());
-        metadata.put(name, UriCoding.textOf(header.getValue()));
+        metadata.put(name, UriCoding.fromHeaderValue(header.getValue()));
         sizeBytes += name.length() + header.getValue().length();
       }
     }

@@ -44,7 +44,8 @@ public final class ObjectReads {
     ObjectStore.Found found = Versions.find(call);
     var info = (ObjectInfo) found.info();
     Optional<Bytes> key =
-        Encryptions.keyFor(call, Encryptions.CUSTOMER, info.details().encryption());
+        Encryptions.requireMatchingCustomerKey(
+            call, Encryptions.CUSTOMER, info.details().encryption());
     // Read the lifecycle rules before contacting any storage node. This read can then share the
     // request's read barrier (the check that this gateway's view of the catalog is current) instead
     // of needing another.
@@ -157,13 +158,13 @@ public final class ObjectReads {
               throw S3Error.INVALID_REQUEST.exception(
                   "response-" + name + " has control characters");
             }
-            headers.put(name, UriCoding.bytesOf(value));
+            headers.put(name, UriCoding.toHeaderValue(value));
           });
     }
     info.metadata()
         .forEach((name, value) -> {
           if (HeaderText.valid(NewObjects.METADATA + name, value)) {
-            headers.put(NewObjects.METADATA + name, UriCoding.bytesOf(value));
+            headers.put(NewObjects.METADATA + name, UriCoding.toHeaderValue(value));
           } else {
             headers.merge(
                 "x-amz-missing-meta",
@@ -177,7 +178,7 @@ public final class ObjectReads {
     if (!details.tags().isEmpty()) {
       headers.put("x-amz-tagging-count", Integer.toString(details.tags().size()));
     }
-    Locks.describe(call, details.lock(), headers);
+    Locks.addResponseHeaders(call, details.lock(), headers);
     return headers;
   }
 
@@ -192,7 +193,9 @@ public final class ObjectReads {
           "x-amz-object-attributes names an unknown attribute, or none");
     }
     ObjectInfo info = Versions.stat(call);
-    var _ = Encryptions.keyFor(call, Encryptions.CUSTOMER, info.details().encryption());
+    var _ =
+        Encryptions.requireMatchingCustomerKey(
+            call, Encryptions.CUSTOMER, info.details().encryption());
     refuseLost(call, info);
     var xml = new XmlWriter("GetObjectAttributesResponse");
     if (wanted.contains("ETag")) {

@@ -64,8 +64,8 @@ public final class ObjectWrites {
   }
 
   private static ObjectStore.NewObject copyOf(S3Call call, ObjectInfo source) {
-    ObjectStore.NewObject asked = NewObjects.of(call);
-    ObjectDetails details = asked.details();
+    ObjectStore.NewObject requested = NewObjects.of(call);
+    ObjectDetails details = requested.details();
     boolean newMetadata = replaces(call, "x-amz-metadata-directive");
     boolean newTags = replaces(call, "x-amz-tagging-directive");
     // No object has annotations, so both values mean the same. The AWS CLI sends EXCLUDE.
@@ -76,14 +76,14 @@ public final class ObjectWrites {
     boolean changesProperties =
         newMetadata
             || newTags
-            || asked.customerKey().isPresent()
+            || requested.customerKey().isPresent()
             || source.details().encryption().byCustomer()
             || !details.encryption().equals(Encryption.NONE)
             || call.header("x-amz-storage-class").isPresent()
             || call.header(Checksums.ALGORITHM).isPresent();
     if (!changesProperties
-        && source.bucket().equals(asked.bucket())
-        && source.key().equals(asked.key())
+        && source.bucket().equals(requested.bucket())
+        && source.key().equals(requested.key())
         && call.copySource().version().isEmpty()) {
       throw S3Error.INVALID_REQUEST.exception(
           "A copy of an object onto itself must change its metadata or its encryption");
@@ -92,9 +92,9 @@ public final class ObjectWrites {
       permitTags(call, source.details().tags());
     }
     return new ObjectStore.NewObject(
-        asked.bucket(),
-        asked.key(),
-        newMetadata ? asked.metadata() : source.metadata(),
+        requested.bucket(),
+        requested.key(),
+        newMetadata ? requested.metadata() : source.metadata(),
         new ObjectDetails(
             (newMetadata ? details : source.details()).headers(),
             (newTags ? details : source.details()).tags(),
@@ -103,12 +103,12 @@ public final class ObjectWrites {
             details.encryption(),
             details.lock(),
             details.acl()),
-        asked.customerKey());
+        requested.customerKey());
   }
 
   /// Checks the permissions for copying tags, which means both reading and setting them.
   private static void permitTags(S3Call call, Map<String, String> tags) {
-    Tags.judgeBy(call, tags);
+    Tags.useAsRequestTags(call, tags);
     call.recheckPermissions();
     if (!tags.isEmpty()) {
       S3Call.CopySource from = call.copySource();

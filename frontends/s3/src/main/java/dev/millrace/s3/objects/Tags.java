@@ -27,7 +27,8 @@ public final class Tags {
 
   /// Reads `x-amz-tagging`.
   public static Map<String, String> ofHeader(String header) {
-    return TagXml.check(asList(S3Request.parameters(UriCoding.textOf(header))), MAX_OBJECT_TAGS);
+    return TagXml.check(
+        asList(S3Request.parameters(UriCoding.fromHeaderValue(header))), MAX_OBJECT_TAGS);
   }
 
   private static List<BucketRules.Tag> asList(Map<String, String> tags) {
@@ -57,7 +58,7 @@ public final class Tags {
   /// Makes access policy conditions evaluate `tags` as the request's tags. This is needed when a
   /// version's new tags come from the request body or a copy's source, rather than from the
   /// `x-amz-tagging` header.
-  static void judgeBy(S3Call call, Map<String, String> tags) {
+  static void useAsRequestTags(S3Call call, Map<String, String> tags) {
     call.overrideConditionHeader("x-amz-tagging", Optional.of(asHeader(tags)));
   }
 
@@ -81,7 +82,7 @@ public final class Tags {
   /// can restrict the tags.
   public static void put(S3Call call) {
     Map<String, String> tags = TagXml.check(body(call), MAX_OBJECT_TAGS);
-    judgeBy(call, tags);
+    useAsRequestTags(call, tags);
     call.permitMainAction(S3Action.PUT_OBJECT_TAGGING);
     set(call, tags);
     call.respond(200);

@@ -130,7 +130,7 @@ public record S3Request(
   }
 
   /// Whether the request changes nothing.
-  public boolean reads() {
+  public boolean isReadOnly() {
     return method.equals("GET") || method.equals("HEAD");
   }
 

@@ -35,8 +35,8 @@ public final class Subresources {
   /// Returns whether a parameter selects this request's operation. Reads of an object ignore bucket
   /// subresources, because a link to an object can carry a web application's parameters, such as
   /// `session`.
-  public static boolean selects(S3Request request, String parameter) {
-    return (request.reads() && !request.key().isEmpty())
+  public static boolean selectsOperation(S3Request request, String parameter) {
+    return (request.isReadOnly() && !request.key().isEmpty())
         ? OF_OBJECTS.contains(parameter)
         : contains(parameter);
   }

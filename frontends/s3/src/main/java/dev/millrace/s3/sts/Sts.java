@@ -56,7 +56,7 @@ public final class Sts {
   }
 
   /// Whether a request is one to STS. S3 itself has no POST without a bucket.
-  public static boolean isFor(S3Request request) {
+  public static boolean isStsRequest(S3Request request) {
     return request.method().equals("POST") && request.bucket().isEmpty();
   }
 

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /// One end of a connection between a volunteer and a gateway. It delivers each packet once and in
 /// order, using go-back-N with cumulative acknowledgements. Whatever the peer does, its memory is
-/// limited to [#WINDOW] packets, a backlog and [#UNWRITTEN_CHARS]. Thread-safe.
+/// limited to [#WINDOW] packets, a backlog and [#MAX_UNWRITTEN_CHARS]. Thread-safe.
 public final class PacketChannel implements TextSocket.Listener {
   /// The maximum number of packets that are sent but not yet acknowledged.
   static final int WINDOW = 8;
@@ -30,12 +30,12 @@ public final class PacketChannel implements TextSocket.Listener {
   static final int MAX_DAMAGED = 100;
 
   /// The maximum number of packets waiting for space in the window. Senders of data
-  /// [wait][#awaitRoom] before adding one.
-  private static final int BACKLOG = 256;
+  /// [wait][#awaitWindowSpace] before adding one.
+  private static final int MAX_BACKLOG = 256;
 
   /// Limits the text that the socket hasn't accepted yet. The window alone isn't enough, because a
   /// peer can acknowledge packets that it hasn't read.
-  private static final long UNWRITTEN_CHARS = (WINDOW + 2L) * Packet.MAX_BYTES;
+  private static final long MAX_UNWRITTEN_CHARS = (WINDOW + 2L) * Packet.MAX_BYTES;
 
   /// The approximate memory overhead of a queued message, which is counted in addition to its text.
   private static final int MESSAGE_OVERHEAD_CHARS = 256;
@@ -59,7 +59,7 @@ public final class PacketChannel implements TextSocket.Listener {
   private long acknowledged;
 
   @GuardedBy("this")
-  private long received;
+  private long lastReceivedId;
 
   @GuardedBy("this")
   private int damaged;
@@ -97,14 +97,14 @@ public final class PacketChannel implements TextSocket.Listener {
     backlog.add(
         PacketCodec.write(acknowledged + unacknowledged.size() + backlog.size() + 1, packet));
     fillWindow();
-    if (backlog.size() > BACKLOG) {
+    if (backlog.size() > MAX_BACKLOG) {
       closed("the peer does not acknowledge packets");
     }
   }
 
   /// Waits up to `millis` for space in the window, and returns whether a packet would be sent
   /// immediately.
-  public synchronized boolean awaitRoom(long millis) {
+  public synchronized boolean awaitWindowSpace(long millis) {
     if (unacknowledged.size() == WINDOW) {
       Waits.uninterrupted(() -> TimeUnit.MILLISECONDS.timedWait(this, millis));
     }
@@ -131,7 +131,7 @@ public final class PacketChannel implements TextSocket.Listener {
   @GuardedBy("this")
   private void write(String text) {
     long chars = (long) text.length() + MESSAGE_OVERHEAD_CHARS;
-    if (unwrittenChars.addAndGet(chars) > UNWRITTEN_CHARS) {
+    if (unwrittenChars.addAndGet(chars) > MAX_UNWRITTEN_CHARS) {
       closed("the peer does not read");
       return;
     }
@@ -211,9 +211,9 @@ public final class PacketChannel implements TextSocket.Listener {
   /// delivered. A duplicate is acknowledged again, but a packet after a gap isn't acknowledged.
   private synchronized boolean acceptIfNext(long id) {
     lastReceivedNanos = clock.nanoTime();
-    boolean next = id == received + 1;
-    received += next ? 1 : 0;
-    if (id <= received) {
+    boolean next = id == lastReceivedId + 1;
+    lastReceivedId += next ? 1 : 0;
+    if (id <= lastReceivedId) {
       write(PacketCodec.ack(id));
     }
     return next;

@@ -25,7 +25,7 @@ final class GatewayConnection implements AutoCloseable {
   private volatile Optional<String> name = Optional.empty();
   private volatile Optional<Packet.Bye> goodbye = Optional.empty();
   private volatile List<GatewayAddress> gateways = List.of();
-  private volatile Optional<String> pause;
+  private volatile Optional<String> pauseReason;
   private volatile long lastStatusSentNanos;
 
   /// @param taskPermits the permits that limit memory use. A task starts only once it has one
@@ -34,7 +34,7 @@ final class GatewayConnection implements AutoCloseable {
     this.parts = parts;
     this.taskPermits = taskPermits;
     this.clock = clock;
-    this.pause = hello.pause();
+    this.pauseReason = hello.pause();
     this.lastStatusSentNanos = clock.nanoTime();
     this.channel = new PacketChannel(clock, this::receive);
     channel.send(hello);
@@ -82,7 +82,7 @@ final class GatewayConnection implements AutoCloseable {
   }
 
   private synchronized void start(Packet.Task order) {
-    if (pause.isPresent() || channel.ended().isDone()) {
+    if (pauseReason.isPresent() || channel.ended().isDone()) {
       channel.send(new Packet.Failed(order.attempt(), "it pauses"));
       return;
     }
@@ -108,8 +108,9 @@ final class GatewayConnection implements AutoCloseable {
   /// cancels all tasks.
   synchronized void step(Optional<String> newPauseReason) {
     channel.step();
-    if (!newPauseReason.equals(pause) || clock.nanoTime() - lastStatusSentNanos >= STATUS_NANOS) {
-      pause = newPauseReason;
+    if (!newPauseReason.equals(pauseReason)
+        || clock.nanoTime() - lastStatusSentNanos >= STATUS_NANOS) {
+      pauseReason = newPauseReason;
       lastStatusSentNanos = clock.nanoTime();
       channel.send(new Packet.Status(newPauseReason));
     }

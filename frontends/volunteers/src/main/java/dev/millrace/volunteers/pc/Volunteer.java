@@ -77,7 +77,7 @@ public final class Volunteer {
   private boolean welcomed;
   private long lowMemoryTicks;
   private long retryMillis = FIRST_RETRY_MILLIS;
-  private long workedNanos;
+  private long lastWorkedNanos;
   private String lastStatusLine = "";
 
   /// @param statusListener receives a line of text whenever the volunteer's status changes
@@ -91,7 +91,7 @@ public final class Volunteer {
     this.capacity = Capacity.of(settings.limits(), Slots.ofThisProcess());
     this.places = new Semaphore(capacity.places());
     this.pausePolicy = new PausePolicy(settings.limits(), Usage.measure(clock), clock.nanoTime());
-    this.workedNanos = clock.nanoTime() - WORKING_NANOS;
+    this.lastWorkedNanos = clock.nanoTime() - WORKING_NANOS;
     gateways.add(settings.gateway());
   }
 
@@ -175,9 +175,9 @@ public final class Volunteer {
     if (pause.isPresent()) {
       reportStatus("paused: " + pause.get());
     } else if (!programs.isEmpty()) {
-      workedNanos = clock.nanoTime();
+      lastWorkedNanos = clock.nanoTime();
       reportStatus("working on " + Text.printable(String.join(", ", programs)));
-    } else if (clock.nanoTime() - workedNanos >= WORKING_NANOS) {
+    } else if (clock.nanoTime() - lastWorkedNanos >= WORKING_NANOS) {
       reportStatus("connected as '" + connection.name().orElseThrow() + "', waiting for tasks");
     }
   }
@@ -217,13 +217,13 @@ public final class Volunteer {
   /// Adds the cluster's other gateways to the list. A gateway without HTTPS is added only if the
   /// configured gateway doesn't use HTTPS either, because every gateway receives the token. Plain
   /// HTTP is accepted only for addresses on this machine.
-  private void addGateways(List<GatewayAddress> named) {
-    if (named.isEmpty()) {
+  private void addGateways(List<GatewayAddress> advertised) {
+    if (advertised.isEmpty()) {
       return;
     }
     ClientSocket.Address first = settings.gateway();
     Set<ClientSocket.Address> all = new LinkedHashSet<>(List.of(gateways.getFirst(), first));
-    for (GatewayAddress other : named) {
+    for (GatewayAddress other : advertised) {
       URI url = Login.server(other.url());
       if (url.getScheme().equals("https") || first.url().getScheme().equals("http")) {
         all.add(

@@ -37,8 +37,8 @@ final class VolunteerTask implements TaskContext {
 
   /// The dependencies that all tasks on a PC share.
   ///
-  /// @param exhausted tests whether tasks must wait to stay within the CPU limit
-  record Parts(Instructions instructions, SliceGate gate, BooleanSupplier exhausted) {}
+  /// @param cpuLimitReached tests whether tasks must wait to stay within the CPU limit
+  record Parts(Instructions instructions, SliceGate gate, BooleanSupplier cpuLimitReached) {}
 
   private final Packet.Task order;
   private final PacketChannel channel;
@@ -111,8 +111,8 @@ final class VolunteerTask implements TaskContext {
 
   /// Sends a request that expects a response, waiting for space in the channel's window.
   void request(Packet.OfTask request) {
-    while (!channel.awaitRoom(0)) {
-      withoutSlot(() -> channel.awaitRoom(CHECK_MILLIS));
+    while (!channel.awaitWindowSpace(0)) {
+      withoutSlot(() -> channel.awaitWindowSpace(CHECK_MILLIS));
       check();
     }
     channel.send(request);
@@ -133,7 +133,7 @@ final class VolunteerTask implements TaskContext {
   @Override
   public void check() {
     handle.yieldIfDue();
-    while (!cancelled && parts.exhausted().getAsBoolean()) {
+    while (!cancelled && parts.cpuLimitReached().getAsBoolean()) {
       Waits.pause("task", THROTTLE_PAUSE);
       handle.yieldIfDue();
     }
@@ -163,7 +163,7 @@ final class VolunteerTask implements TaskContext {
   }
 
   @Override
-  public int inputs() {
+  public int inputCount() {
     return order.inputs();
   }
 
@@ -177,7 +177,7 @@ final class VolunteerTask implements TaskContext {
   public void log(byte[] source, int offset, int length) {}
 
   @Override
-  public void add(String counter, long amount) {
+  public void addToCounter(String counter, long amount) {
     counters.merge(counter, amount, Long::sum);
   }
 

@@ -100,10 +100,10 @@ final class PacketChannelTest {
   void theWindowBoundsWhatIsInFlight() {
     IntStream.range(0, PacketChannel.WINDOW + 2).forEach(i -> channel.send(new Packet.Cancel(i)));
     assertThat(sent).hasSize(PacketChannel.WINDOW);
-    assertThat(channel.awaitRoom(0)).isFalse();
+    assertThat(channel.awaitWindowSpace(0)).isFalse();
     receive("{'type':'ack','id':3}");
     assertThat(sent).hasSize(PacketChannel.WINDOW + 2);
-    assertThat(channel.awaitRoom(0)).isTrue();
+    assertThat(channel.awaitWindowSpace(0)).isTrue();
   }
 
   @Test

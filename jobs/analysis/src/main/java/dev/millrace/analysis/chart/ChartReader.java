@@ -77,7 +77,7 @@ public final class ChartReader {
 
   /// Returns the time of the first sample after `afterSeconds` whose value satisfies `valueFilter`.
   /// This reads every sample up to the match.
-  public OptionalDouble next(double afterSeconds, DoublePredicate valueFilter) {
+  public OptionalDouble nextMatchingTime(double afterSeconds, DoublePredicate valueFilter) {
     long start = ChartWriter.micros(afterSeconds) + 1;
     long offset = -1;
     try {

@@ -239,10 +239,10 @@ public final class ChartWriter {
 
     private final long aboveWidthMicros;
     private @Nullable Level above;
-    private long gatheredEndMicros = Long.MIN_VALUE;
-    private float gatheredMin;
-    private float gatheredMax;
-    private boolean gatheredGap;
+    private long aggregateEndMicros = Long.MIN_VALUE;
+    private float aggregateMin;
+    private float aggregateMax;
+    private boolean aggregateHasGap;
 
     Level(long widthMicros, long aboveWidthMicros) {
       this.widthMicros = widthMicros;
@@ -282,7 +282,7 @@ public final class ChartWriter {
       double highest = Double.NEGATIVE_INFINITY;
       for (int from = 0; from < buffered; ) {
         advanceTo(micros(times[from]));
-        double endSeconds = (gatheredEndMicros - 0.5) / 1e6;
+        double endSeconds = (aggregateEndMicros - 0.5) / 1e6;
         int end = Math.min(buffered, from + FIRST_PACKED_FACTOR);
         while (end > from + 1 && times[end - 1] >= endSeconds) {
           end--;
@@ -310,25 +310,25 @@ public final class ChartWriter {
     }
 
     private void advanceTo(long micros) throws IOException {
-      if (micros >= gatheredEndMicros) {
+      if (micros >= aggregateEndMicros) {
         appendAggregateToLevelAbove();
         // An entry usually falls in the very next interval, whose start is known without a
         // division.
-        gatheredEndMicros =
+        aggregateEndMicros =
             aboveWidthMicros
-                + (micros < gatheredEndMicros + aboveWidthMicros
-                    ? gatheredEndMicros
+                + (micros < aggregateEndMicros + aboveWidthMicros
+                    ? aggregateEndMicros
                     : micros - Math.floorMod(micros, aboveWidthMicros));
-        gatheredMin = Float.NaN;
-        gatheredMax = Float.NaN;
-        gatheredGap = false;
+        aggregateMin = Float.NaN;
+        aggregateMax = Float.NaN;
+        aggregateHasGap = false;
       }
     }
 
     private void aggregate(float min, float max, boolean gap, int count) {
-      gatheredMin = lower(gatheredMin, min);
-      gatheredMax = higher(gatheredMax, max);
-      gatheredGap |= gap;
+      aggregateMin = lower(aggregateMin, min);
+      aggregateMax = higher(aggregateMax, max);
+      aggregateHasGap |= gap;
       entries += count;
     }
 
@@ -375,7 +375,8 @@ public final class ChartWriter {
       if (above == null) {
         above = new Level(aboveWidthMicros, FACTOR * aboveWidthMicros);
       }
-      above.append(gatheredEndMicros - aboveWidthMicros, gatheredMin, gatheredMax, gatheredGap);
+      above.append(
+          aggregateEndMicros - aboveWidthMicros, aggregateMin, aggregateMax, aggregateHasGap);
     }
 
     private void writeBlock() throws IOException {

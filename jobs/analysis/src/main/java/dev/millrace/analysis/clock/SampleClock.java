@@ -44,7 +44,7 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
   private record Stamp(long micros, List<List<String>> rows) {}
 
   /// The interval from one timestamp to the next, and the number of samples in that interval.
-  private record Step(long micros, int samples) {}
+  private record Step(long micros, int samplesIn) {}
 
   /// Estimates the sampling rate of a series from its first rows. The rows are sorted first if more
   /// than a quarter of them go back in time.
@@ -54,15 +54,15 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
   /// more than `MAX_DRIFT` samples, they are taken to have been timestamped on arrival. A step then
   /// counts as a mere delay if it is at most three times as long as the fifth longest step under
   /// two seconds.
-  public static SampleClock of(List<Sample> written) {
+  public static SampleClock of(List<Sample> rowsInFileOrder) {
     long backwardSteps =
-        IntStream.range(1, written.size())
-            .filter(i -> written.get(i).micros() < written.get(i - 1).micros())
+        IntStream.range(1, rowsInFileOrder.size())
+            .filter(i -> rowsInFileOrder.get(i).micros() < rowsInFileOrder.get(i - 1).micros())
             .count();
     List<Sample> series =
-        backwardSteps * 4 > written.size()
-            ? written.stream().sorted(Comparator.comparingLong(Sample::micros)).toList()
-            : written;
+        backwardSteps * 4 > rowsInFileOrder.size()
+            ? rowsInFileOrder.stream().sorted(Comparator.comparingLong(Sample::micros)).toList()
+            : rowsInFileOrder;
     List<Stamp> stamps = new ArrayList<>();
     for (Sample row : series) {
       if (stamps.isEmpty() || stamps.getLast().micros() != row.micros()) {
@@ -95,21 +95,24 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
                     rounded ? stamps.get(i).rows().size() : 1))
             .filter(step -> step.micros() > 0)
             .toList();
-    List<Step> usual = all.stream().filter(step -> step.micros() < 1.9 * median).toList();
-    List<Step> delayed = all.stream().filter(step -> step.micros() < LONGEST_DELAY_MICROS).toList();
-    boolean bursts = delayed.size() - usual.size() >= MIN_DELAYS && rate(delayed) * 2 < rate(usual);
+    List<Step> regularSteps = all.stream().filter(step -> step.micros() < 1.9 * median).toList();
+    List<Step> stepsIncludingDelays =
+        all.stream().filter(step -> step.micros() < LONGEST_DELAY_MICROS).toList();
+    boolean bursts =
+        stepsIncludingDelays.size() - regularSteps.size() >= MIN_DELAYS
+            && rate(stepsIncludingDelays) * 2 < rate(regularSteps);
     // A few closely spaced rows in a slow table must not be mistaken for a waveform with long gaps.
     if (median >= LONGEST_DELAY_MICROS
-        || delayed.size() < MIN_DELAYS
-        || !(bursts || drift(usual) > MAX_DRIFT)) {
-      return new SampleClock(nearWhole(usual, rounded), median, shared, 0);
+        || stepsIncludingDelays.size() < MIN_DELAYS
+        || !(bursts || drift(regularSteps) > MAX_DRIFT)) {
+      return new SampleClock(rateSnappedToInteger(regularSteps, rounded), median, shared, 0);
     }
     long jitter =
         3
-            * delayed.stream()
+            * stepsIncludingDelays.stream()
                 .mapToLong(Step::micros)
                 .sorted()
-                .toArray()[delayed.size() - MIN_DELAYS];
+                .toArray()[stepsIncludingDelays.size() - MIN_DELAYS];
     // If rows arrive in bursts, leave out the incomplete bursts at both ends.
     List<Step> counted =
         all.stream()
@@ -121,18 +124,18 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
             .stream()
             .dropWhile(step -> bursts && step.micros() * 6 < jitter)
             .toList();
-    return new SampleClock(nearWhole(counted, true), median, shared, jitter);
+    return new SampleClock(rateSnappedToInteger(counted, true), median, shared, jitter);
   }
 
   private static double rate(List<Step> steps) {
-    return steps.stream().mapToLong(Step::samples).sum()
+    return steps.stream().mapToLong(Step::samplesIn).sum()
         * 1e6
         / Math.max(1, steps.stream().mapToLong(Step::micros).sum());
   }
 
   /// Returns the sampling rate over these steps, rounded to a whole number if the timestamps are
   /// too coarse to distinguish it from one.
-  private static double nearWhole(List<Step> steps, boolean rounded) {
+  private static double rateSnappedToInteger(List<Step> steps, boolean rounded) {
     double rate = rate(steps);
     var lengths = steps.stream().mapToLong(Step::micros).summaryStatistics();
     double uncertaintyMicros =
@@ -152,7 +155,7 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
   /// @param micros the total length of those intervals
   public SampleClock refined(long steps, long micros) {
     double rate = (double) steps * 1e6 / (double) micros;
-    boolean differs = Math.abs((double) steps - samples(micros)) > 1 + samples(jitterMicros);
+    boolean differs = Math.abs((double) steps - samplesIn(micros)) > 1 + samplesIn(jitterMicros);
     return shared == 0 && differs && Math.abs(rate / perSecond - 1) < 0.01
         ? new SampleClock(rate, stepMicros, shared, jitterMicros)
         : this;
@@ -165,7 +168,7 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
     double least = 0;
     double most = 0;
     for (Step step : steps) {
-      ahead += step.samples() - step.micros() * rate / 1e6;
+      ahead += step.samplesIn() - step.micros() * rate / 1e6;
       least = Math.min(least, ahead);
       most = Math.max(most, ahead);
     }
@@ -179,10 +182,10 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
   private static boolean hasDifferingRows(Stamp stamp) {
     return stamp.rows().size() > 1
         && IntStream.range(0, stamp.rows().getFirst().size())
-            .anyMatch(column -> values(stamp, column) > 1);
+            .anyMatch(column -> countDistinctValues(stamp, column) > 1);
   }
 
-  private static long values(Stamp stamp, int column) {
+  private static long countDistinctValues(Stamp stamp, int column) {
     return stamp.rows().stream()
         .map(row -> row.get(column))
         .filter(cell -> !cell.isEmpty())
@@ -191,7 +194,7 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
   }
 
   /// Returns the number of samples in a duration.
-  public double samples(long micros) {
+  public double samplesIn(long micros) {
     return (double) micros * perSecond / 1e6;
   }
 
@@ -203,11 +206,11 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
   /// seconds. A longer step is therefore not a gap if it is a power of ten, and there are rows for
   /// about half of its samples or more.
   ///
-  /// @param usualMicros the last step that was not a gap
+  /// @param lastRegularStepMicros the last step that was not a gap
   /// @param rows the number of rows with the earlier timestamp
-  public boolean isGap(long micros, long usualMicros, long rows) {
+  public boolean isGap(long micros, long lastRegularStepMicros, long rows) {
     return micros > jitterMicros
-        && samples(micros) > 1.5 * Math.max(1, samples(usualMicros))
-        && !(samples(micros) <= 2 * rows + 1 && Long.toString(micros).matches("10+"));
+        && samplesIn(micros) > 1.5 * Math.max(1, samplesIn(lastRegularStepMicros))
+        && !(samplesIn(micros) <= 2 * rows + 1 && Long.toString(micros).matches("10+"));
   }
 }

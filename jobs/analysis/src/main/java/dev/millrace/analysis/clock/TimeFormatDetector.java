@@ -131,7 +131,7 @@ public final class TimeFormatDetector {
   }
 
   /// Whether enough rows have been seen to determine the format.
-  public boolean settled() {
+  public boolean hasSeenEnoughRows() {
     return dateOrder.settled();
   }
 
@@ -142,7 +142,7 @@ public final class TimeFormatDetector {
       return hasDates();
     }
     return numbers.count() > 0
-        || TimeFormat.of(format).filter(named -> named.unitMicros() > 0).isEmpty();
+        || TimeFormat.of(format).filter(knownFormat -> knownFormat.unitMicros() > 0).isEmpty();
   }
 
   /// Warns if the stated unit contradicts the header, which can happen when an answer was meant for
@@ -170,12 +170,12 @@ public final class TimeFormatDetector {
       return dateOrder.decide(file, warnings).word();
     }
     if (timesOfDay + stopwatchTimes > numbers.count()) {
-      return withColons(Column.fold(hints.unit())).word();
+      return timeOfDayOrStopwatch(Column.normalizeName(hints.unit())).word();
     }
     Optional<TimeFormat> unit = unitInCells.or(() -> Units.ofTime(hints.unit()));
-    double middle = values.stream().sorted().toList().get(values.size() / 2);
+    double median = values.stream().sorted().toList().get(values.size() / 2);
     if (unit.isEmpty() && hints.tickSeconds().isPresent()) {
-      double seconds = middle * hints.tickSeconds().get();
+      double seconds = median * hints.tickSeconds().get();
       return (seconds >= 1e9 && seconds < 1e10 ? TimeFormat.EPOCH_SECONDS : TimeFormat.SECONDS)
           .word();
     }
@@ -186,9 +186,9 @@ public final class TimeFormatDetector {
             .filter(format -> format.kind() == TimeFormat.Kind.EPOCH)
             .filter(format -> unit.isEmpty() || unit.get().unitMicros() == format.unitMicros())
             .filter(format ->
-                middle * format.unitMicros()
+                median * format.unitMicros()
                         >= (format == TimeFormat.EPOCH_MILLISECONDS ? 1e14 : 1e15)
-                    && middle * format.unitMicros() < 1e16)
+                    && median * format.unitMicros() < 1e16)
             .findFirst();
     if (compactDates.count() * 10 > numbers.count() * 9 && unit.isEmpty()) {
       return compactDate(epoch.orElse(TimeFormat.SECONDS));
@@ -203,7 +203,7 @@ public final class TimeFormatDetector {
 
   /// Distinguishes a time of day from a stopwatch time in minutes and seconds. A stopwatch starts
   /// near 0:00, whereas a wall clock rarely does.
-  private TimeFormat withColons(String unit) {
+  private TimeFormat timeOfDayOrStopwatch(String unit) {
     boolean mostlyTwo = twoFieldTimes.count() * 2 > timesOfDay + stopwatchTimes;
     if (stopwatchTimes > timesOfDay || (mostlyTwo && unit.matches("m+s+|minsec"))) {
       return TimeFormat.MINUTES_AND_SECONDS;
@@ -272,8 +272,8 @@ public final class TimeFormatDetector {
                   : (hints.waves() || step < 0.021) && rate >= 48 && rate <= 20_000;
             })
             .findFirst();
-    boolean oddForSeconds = step > 200 && (step % 60 != 0 || step % 1000 == 0);
-    if (byRate.isEmpty() && (!hints.plainName() || oddForSeconds)) {
+    boolean implausibleAsSeconds = step > 200 && (step % 60 != 0 || step % 1000 == 0);
+    if (byRate.isEmpty() && (!hints.plainName() || implausibleAsSeconds)) {
       throw formatQuestion(
           numbers.describeFirst() + ", and the time has no unit",
           UNITS.stream()

@@ -44,14 +44,14 @@ public final class TimeParser {
   private final Optional<DateTimeFormatter> pattern;
 
   public TimeParser(RowClock clock) {
-    Optional<TimeFormat> named = TimeFormat.of(clock.format());
+    Optional<TimeFormat> knownFormat = TimeFormat.of(clock.format());
     this.clock = clock;
-    this.format = named.orElse(TimeFormat.YEAR_FIRST);
+    this.format = knownFormat.orElse(TimeFormat.YEAR_FIRST);
     this.unitMicros =
         format == TimeFormat.SAMPLES
             ? 1e6 / clock.perSecond()
             : format.unitMicros() * clock.scale();
-    this.pattern = named.isPresent() ? Optional.empty() : Optional.of(strict(clock.format()));
+    this.pattern = knownFormat.isPresent() ? Optional.empty() : Optional.of(strict(clock.format()));
   }
 
   private static DateTimeFormatter strict(String pattern) {
@@ -96,7 +96,7 @@ public final class TimeParser {
       case DATE ->
           pattern.isPresent()
               ? byPattern(text, pattern.get())
-              : format == TimeFormat.SPREADSHEET_DAYS ? spreadsheetDay(text) : date(text);
+              : format == TimeFormat.SPREADSHEET_DAYS ? spreadsheetDay(text) : parseDate(text);
     };
   }
 
@@ -141,13 +141,15 @@ public final class TimeParser {
         : stamp(SPREADSHEET_EPOCH + Math.round(micros / 1e3) * 1000, null);
   }
 
-  long date(String text) {
-    long micros = DateText.iso(text);
+  long parseDate(String text) {
+    long micros = DateText.parseIso(text);
     if (micros != DateText.NONE) {
       return stamp(micros, text.endsWith("Z") ? ZoneOffset.UTC : null);
     }
     DateText date = DateText.parse(text);
-    return date == null ? DateText.NONE : stamp(date.in(format), date.offset().orElse(null));
+    return date == null
+        ? DateText.NONE
+        : stamp(date.epochMicrosIn(format), date.offset().orElse(null));
   }
 
   private static long byPattern(String text, DateTimeFormatter pattern) {

@@ -74,7 +74,7 @@ public final class TimeReader {
     this.zone = clock.zone().map(ZoneId::of);
     this.originMicros =
         format.kind() == TimeFormat.Kind.ELAPSED && clock.start().isPresent()
-            ? date(parser.date(clock.start().get()), new SeriesState(), 0)
+            ? resolveDate(parser.parseDate(clock.start().get()), new SeriesState(), 0)
             : NONE;
   }
 
@@ -123,7 +123,7 @@ public final class TimeReader {
     return recordTime(
         state,
         format.kind() == TimeFormat.Kind.DATE
-            ? date(stamp, state, line)
+            ? resolveDate(stamp, state, line)
             : timeOfDay(stamp >> 1, state, line));
   }
 
@@ -191,7 +191,7 @@ public final class TimeReader {
     return next;
   }
 
-  private long date(long stamp, SeriesState state, long line) {
+  private long resolveDate(long stamp, SeriesState state, long line) {
     boolean inUtc = (stamp & 1) == 1 || clock.utc();
     boolean absolute = inUtc || zone.isPresent();
     if (zoned == null) {

@@ -78,8 +78,11 @@ public final class TimeWriter {
 
   /// Writes a time as ASCII, and returns the index after it.
   public int write(long micros, byte[] target, int at) {
-    boolean whole = calendar && micros % SECOND == 0;
-    if (whole && ascii.length > 0 && micros >= minuteMicros && micros - MINUTE < minuteMicros) {
+    boolean isWholeSecond = calendar && micros % SECOND == 0;
+    if (isWholeSecond
+        && ascii.length > 0
+        && micros >= minuteMicros
+        && micros - MINUTE < minuteMicros) {
       int second = (int) (micros - minuteMicros) / (int) SECOND;
       System.arraycopy(ascii, 0, target, at, ascii.length);
       target[at + secondsAt] = (byte) ('0' + second / 10);
@@ -87,7 +90,7 @@ public final class TimeWriter {
       return at + ascii.length;
     }
     byte[] bytes = write(micros).getBytes(StandardCharsets.US_ASCII);
-    ascii = whole ? bytes : ascii;
+    ascii = isWholeSecond ? bytes : ascii;
     System.arraycopy(bytes, 0, target, at, bytes.length);
     return at + bytes.length;
   }

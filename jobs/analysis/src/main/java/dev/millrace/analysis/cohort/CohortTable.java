@@ -30,7 +30,7 @@ public final class CohortTable {
 
   /// The maximum number of vital signs that get columns, chosen by how many rows have them.
   /// Spreadsheets can't open a table with more than 16,384 columns.
-  private static final int MAX_SIGNS = 500;
+  private static final int MAX_VITAL_SIGNS = 500;
 
   private static final String HEADER =
       "recording,folder,file,person,state,from,to,seconds,coverage,needs_look,reasons,warnings,"
@@ -52,11 +52,11 @@ public final class CohortTable {
   }
 
   private final List<Entry> entries = new ArrayList<>();
-  private final Map<String, Columns> signs = new LinkedHashMap<>();
+  private final Map<String, Columns> columnsByVitalSign = new LinkedHashMap<>();
 
   /// Whether a file is a generated cohort table, as opposed to a user's own file with the same
   /// name.
-  public static boolean isTable(Source file) {
+  public static boolean isCohortTable(Source file) {
     return Arrays.equals(file.bytes(0, HEADER.length()), HEADER.getBytes(US_ASCII));
   }
 
@@ -73,7 +73,7 @@ public final class CohortTable {
     entries.add(new Entry(name, slash < 0 ? parent : name.substring(0, slash), file, summary));
     for (PersonSummary person : summary.persons()) {
       for (SignSummary sign : person.signs()) {
-        Columns columns = signs.computeIfAbsent(sign.name(), _ -> new Columns());
+        Columns columns = columnsByVitalSign.computeIfAbsent(sign.name(), _ -> new Columns());
         if (!sign.unit().isEmpty()) {
           columns.figures.add(UNIT);
         }
@@ -85,9 +85,9 @@ public final class CohortTable {
 
   public byte[] toCsv() {
     List<String> columns =
-        signs.entrySet().stream()
+        columnsByVitalSign.entrySet().stream()
             .sorted((one, other) -> other.getValue().rows - one.getValue().rows)
-            .limit(MAX_SIGNS)
+            .limit(MAX_VITAL_SIGNS)
             .flatMap(sign -> sign.getValue().figures.stream().map(it -> sign.getKey() + "_" + it))
             .toList();
     var bytes = new ByteArrayOutputStream();

@@ -91,7 +91,7 @@ final class EcgChecks {
         .flatMap(Report.Lapses::gap)
         .ifPresent(gap ->
             assessor.addDataProblem(
-                0, "the ECG has no usable beats " + assessor.words.stretch(gap)));
+                0, "the ECG has no usable beats " + assessor.formatter.describePeriod(gap)));
   }
 
   /// Returns the weight of a pause. The longer the heart does not pump, the higher the finding is
@@ -125,7 +125,7 @@ final class EcgChecks {
                     && ecg.samplesPerSecond() > 0)
             .isPresent();
     String longest =
-        FindingFormatter.duration(pause.value()) + " " + assessor.words.at(pause) + cause;
+        FindingFormatter.duration(pause.value()) + " " + assessor.formatter.at(pause) + cause;
     addFinding(
         pause.value() >= SEVERE_PAUSE_SECONDS,
         weightOfPause(pause.value()),
@@ -153,7 +153,7 @@ final class EcgChecks {
         severe,
         0.4,
         "Heart rate %s to %s a minute %s"
-            .formatted(direction, Math.round(rate.value()), assessor.words.at(rate)),
+            .formatted(direction, Math.round(rate.value()), assessor.formatter.at(rate)),
         Optional.of(rate));
   }
 
@@ -195,7 +195,7 @@ final class EcgChecks {
                 run.beats(),
                 kind,
                 Math.round(run.rate().value()),
-                assessor.words.at(run.rate()),
+                assessor.formatter.at(run.rate()),
                 caveat),
         Optional.of(run.rate()));
   }
@@ -214,7 +214,7 @@ final class EcgChecks {
           0.7 + 0.3 * fibrillation.burden(),
           "Irregular rhythm like atrial fibrillation %s; %s%s %% of the time%s"
               .formatted(
-                  assessor.words.stretch(
+                  assessor.formatter.describePeriod(
                       new Report.Stretch(longest.from(), longest.seconds(), false)),
                   fibrillation.episodes() > 1 ? fibrillation.episodes() + " episodes, " : "",
                   (conclusive ? "" : "at least ")
@@ -290,7 +290,7 @@ final class EcgChecks {
       assessor.addDataProblem(
           0, "the ECG has only " + FindingFormatter.duration(quality.seconds()));
     } else {
-      assessor.checked(
+      assessor.markChecked(
           ecg.samplesPerSecond() > 0
               ? "ECG (rate and rhythm only)"
               : "heartbeats (rate and rhythm only)",
@@ -298,12 +298,12 @@ final class EcgChecks {
     }
   }
 
-  private static boolean overlapsOscillation(EcgSummary ecg, Stretch whole) {
+  private static boolean overlapsOscillation(EcgSummary ecg, Stretch stretch) {
     return ecg.noSignal().stream()
         .anyMatch(part ->
             part.reason().equals("oscillation")
-                && part.toSeconds() > whole.fromSeconds()
-                && part.fromSeconds() < whole.toSeconds());
+                && part.toSeconds() > stretch.fromSeconds()
+                && part.fromSeconds() < stretch.toSeconds());
   }
 
   private void addNoBeatsFinding(Stretch stretch, String what) {
@@ -312,12 +312,12 @@ final class EcgChecks {
     addFinding(
         seconds >= SEVERE_PAUSE_SECONDS,
         weightOfPause(seconds),
-        what + ": " + FindingFormatter.duration(seconds) + " " + assessor.words.at(start),
+        what + ": " + FindingFormatter.duration(seconds) + " " + assessor.formatter.at(start),
         Optional.of(start));
   }
 
-  private void addFinding(boolean severe, double weight, String text, Optional<Point> place) {
+  private void addFinding(boolean severe, double weight, String text, Optional<Point> position) {
     assessor.addFinding(
-        severe ? Severity.SEVERE : Severity.MODERATE, weight, Summaries.ECG, text, place);
+        severe ? Severity.SEVERE : Severity.MODERATE, weight, Summaries.ECG, text, position);
   }
 }

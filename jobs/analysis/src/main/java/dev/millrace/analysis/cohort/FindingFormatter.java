@@ -29,13 +29,13 @@ public final class FindingFormatter {
 
   /// A length such as `3.6 s`, `12 min` or `6 h 02 min`.
   public static String duration(double seconds) {
-    long whole = Math.round(seconds);
+    long wholeSeconds = Math.round(seconds);
     long minutes = Math.round(seconds / 60);
-    if (whole < 60) {
-      return (whole < 10 ? number(seconds) : Long.toString(whole)) + " s";
+    if (wholeSeconds < 60) {
+      return (wholeSeconds < 10 ? number(seconds) : Long.toString(wholeSeconds)) + " s";
     }
-    if (minutes < 10 && whole % 60 != 0) {
-      return String.format(Locale.ROOT, "%d min %02d s", whole / 60, whole % 60);
+    if (minutes < 10 && wholeSeconds % 60 != 0) {
+      return String.format(Locale.ROOT, "%d min %02d s", wholeSeconds / 60, wholeSeconds % 60);
     }
     return minutes < 60
         ? minutes + " min"
@@ -54,7 +54,7 @@ public final class FindingFormatter {
   /// Formats the time of a value, such as `at 03:14`. If the recording has no time of day, gives
   /// the elapsed time instead, such as `at 12 min`.
   public String at(Report.Point point) {
-    Matcher time = CLOCK.matcher(clock.rewrite(point.time()));
+    Matcher time = CLOCK.matcher(clock.formatIfSeconds(point.time()));
     if (!time.matches()) {
       return "at " + (point.seconds() < 0 ? "-" : "") + duration(Math.abs(point.seconds()));
     }
@@ -65,13 +65,13 @@ public final class FindingFormatter {
   }
 
   /// An episode, such as `SpO2 under 90 for 12 min; lowest 62 at 03:14`.
-  public String episode(String sign, Report.Episode episode) {
-    return beyond(sign, episode.low(), episode.limit(), episode.seconds())
-        + extreme(episode.low(), episode.worst());
+  public String episode(String vitalSign, Report.Episode episode) {
+    return describeLimitCrossing(vitalSign, episode.low(), episode.limit(), episode.seconds())
+        + describeExtreme(episode.low(), episode.worst());
   }
 
   /// Returns a text such as `for 14 min, beginning at 03:14`.
-  String stretch(Report.Stretch stretch) {
+  String describePeriod(Report.Stretch stretch) {
     return (stretch.untilEnd() ? "for the last " : "for ")
         + duration(stretch.seconds())
         + ", beginning "
@@ -84,15 +84,15 @@ public final class FindingFormatter {
   }
 
   /// Returns a text such as `SpO2 under 90 for 12 min`.
-  static String beyond(String sign, boolean low, double limit, double seconds) {
-    return sign
+  static String describeLimitCrossing(String vitalSign, boolean low, double limit, double seconds) {
+    return vitalSign
         + (low ? " under " : " over ")
         + CsvWriter.plain(limit)
         + (seconds > 0 ? " for " + duration(seconds) : "");
   }
 
   /// Returns a text such as `; lowest 62 at 03:14`.
-  String extreme(boolean low, Report.Point point) {
+  String describeExtreme(boolean low, Report.Point point) {
     return (low ? "; lowest " : "; highest ")
         + CsvWriter.plain(Math.rint(point.value() * 100) / 100)
         + " "
@@ -100,7 +100,7 @@ public final class FindingFormatter {
   }
 
   /// Joins names as in a sentence: `HR, RESP and SpO2`.
-  static String list(List<String> names) {
+  static String joinNames(List<String> names) {
     return names.size() == 1
         ? names.getFirst()
         : String.join(", ", names.subList(0, names.size() - 1)) + " and " + names.getLast();
@@ -108,7 +108,7 @@ public final class FindingFormatter {
 
   /// Returns a sentence that suggests another analysis template, if the report found one that may
   /// fit the data better.
-  public static Optional<String> proposal(Report report) {
+  public static Optional<String> templateSuggestion(Report report) {
     return report
         .proposedTemplate()
         .map(name ->
@@ -117,12 +117,13 @@ public final class FindingFormatter {
   }
 
   /// Sentences that name what was checked, and what was not.
-  public static String scope(Assessment assessment) {
-    return (named("Checked", assessment.checked()) + named("Not checked", assessment.notChecked()))
+  public static String describeWhatWasChecked(Assessment assessment) {
+    return (labelledList("Checked", assessment.checked())
+            + labelledList("Not checked", assessment.notChecked()))
         .strip();
   }
 
-  private static String named(String label, List<String> names) {
+  private static String labelledList(String label, List<String> names) {
     return names.isEmpty() ? "" : label + ": " + String.join(", ", shortened(names)) + ". ";
   }
 

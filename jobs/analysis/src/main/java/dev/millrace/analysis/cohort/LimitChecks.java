@@ -13,36 +13,41 @@ import java.util.Optional;
 ///   review
 /// @param chart the name of the sign whose chart shows the finding
 /// @param name the sign's name as it appears in the finding's text
-record LimitChecks(ReviewAssessor assessor, String chart, String name, Report.Sign sign) {
+record LimitChecks(ReviewAssessor assessor, String chart, String name, Report.Sign vitalSign) {
 
   /// Checks both limits.
   void assess() {
     assess(true);
     assess(false);
-    if (sign.worstEpisodes().stream().allMatch(episode -> episode.severity() == Severity.MILD)) {
-      sign.lapses()
+    if (vitalSign.worstEpisodes().stream()
+        .allMatch(episode -> episode.severity() == Severity.MILD)) {
+      vitalSign
+          .lapses()
           .flatMap(Report.Lapses::cutOff)
           .ifPresent(last ->
               assessor.addDataProblem(
                   0,
                   "%s is %s %s, and its values break off there"
                       .formatted(
-                          name, FindingFormatter.number(last.value()), assessor.words.at(last))));
+                          name,
+                          FindingFormatter.number(last.value()),
+                          assessor.formatter.at(last))));
     }
   }
 
   private void assess(boolean low) {
-    long valuesBeyondLimit = low ? sign.below() : sign.above();
+    long valuesBeyondLimit = low ? vitalSign.below() : vitalSign.above();
     Optional<Report.Episode> worst =
-        sign.worstEpisodes().stream().filter(episode -> episode.low() == low).findFirst();
+        vitalSign.worstEpisodes().stream().filter(episode -> episode.low() == low).findFirst();
     if (valuesBeyondLimit == 0 && worst.isEmpty()) {
       return;
     }
-    Optional<Report.Burden> burden = sign.burden();
-    double seconds = sign.secondsBeyond(low);
-    double share = sign.shareBeyond(low);
+    Optional<Report.Burden> burden = vitalSign.burden();
+    double seconds = vitalSign.secondsBeyond(low);
+    double share = vitalSign.shareBeyond(low);
     Severity episodeSeverity = worst.map(Report.Episode::severity).orElse(Severity.MILD);
-    Severity severity = sign.addsUp(low) ? Severity.MODERATE : episodeSeverity;
+    Severity severity =
+        vitalSign.mildEpisodesAddUpToModerate(low) ? Severity.MODERATE : episodeSeverity;
     Optional<Double> limit = burden.flatMap(low ? Report.Burden::low : Report.Burden::high);
     if (worst.isPresent()
         && (!limit.equals(worst.map(Report.Episode::limit))
@@ -51,7 +56,7 @@ record LimitChecks(ReviewAssessor assessor, String chart, String name, Report.Si
           severity,
           share,
           chart,
-          assessor.words.episode(name, worst.get())
+          assessor.formatter.episode(name, worst.get())
               + (seconds > 1.1 * worst.get().seconds()
                   ? " (" + FindingFormatter.duration(seconds) + " in all)"
                   : ""),
@@ -59,20 +64,22 @@ record LimitChecks(ReviewAssessor assessor, String chart, String name, Report.Si
       return;
     }
     Optional<Report.Point> extreme =
-        (low ? sign.lowest() : sign.highest()).or(() -> worst.map(Report.Episode::worst));
+        (low ? vitalSign.lowest() : vitalSign.highest()).or(() -> worst.map(Report.Episode::worst));
     String extent =
         seconds == 0
-            ? " in %s of %s readings".formatted(valuesBeyondLimit, sign.values().count())
+            ? " in %s of %s readings".formatted(valuesBeyondLimit, vitalSign.values().count())
             : worst.filter(one -> seconds > 1.1 * one.seconds()).isPresent() ? " in all" : "";
     String text =
         limit
-            .map(known -> FindingFormatter.beyond(name, low, known, seconds))
+            .map(known -> FindingFormatter.describeLimitCrossing(name, low, known, seconds))
             .orElse(name + (low ? " under" : " over") + " its limit");
     assessor.addFinding(
         severity,
         share,
         chart,
-        text + extent + extreme.map(point -> assessor.words.extreme(low, point)).orElse(""),
+        text
+            + extent
+            + extreme.map(point -> assessor.formatter.describeExtreme(low, point)).orElse(""),
         extreme);
   }
 }

@@ -47,12 +47,12 @@ final class ReviewAssessor {
   private static final double POOR_DATA = 3;
   private static final double WARNING = 1;
 
-  private static final double MAX_REJECTED = 0.05;
+  private static final double MAX_REJECTED_ROW_SHARE = 0.05;
   private static final int MAX_REASONS = 10;
 
   private record Ranked<T>(double priority, T what) {}
 
-  final FindingFormatter words;
+  final FindingFormatter formatter;
   final Template.Setting setting;
   private final List<Ranked<Finding>> findings = new ArrayList<>();
   private final List<Ranked<String>> obstacles = new ArrayList<>();
@@ -64,12 +64,12 @@ final class ReviewAssessor {
   private double leastCoverage = 1;
   private Optional<String> worstEpisode = Optional.empty();
 
-  private ReviewAssessor(FindingFormatter words, Template.Setting setting) {
+  private ReviewAssessor(FindingFormatter formatter, Template.Setting setting) {
     this.setting = setting;
-    this.words = words;
+    this.formatter = formatter;
   }
 
-  static ReviewAssessor of(Report report, Optional<Report.Person> person, boolean stale) {
+  static ReviewAssessor of(Report report, Optional<Report.Person> person, boolean scriptChanged) {
     double seconds =
         person
             .flatMap(Report.Person::seconds)
@@ -89,12 +89,13 @@ final class ReviewAssessor {
       assessor.assess(report, person);
       report
           .script()
-          .ifPresent(script -> ScriptFindings.assess(assessor, script.of(person), stale));
+          .ifPresent(
+              script -> ScriptFindings.assess(assessor, script.runFor(person), scriptChanged));
     }
     assessor.findings.sort(Comparator.comparingDouble(one -> -one.priority()));
     assessor.obstacles.sort(Comparator.comparingDouble(one -> -one.priority()));
     person.ifPresent(assessor::markOxygenSupplyChecked);
-    assessor.unchecked = assessor.unchecked(report, person);
+    assessor.unchecked = assessor.findUnchecked(report, person);
     // Only mild findings can remain for a sign that has too few values to be checked.
     assessor.findings.removeIf(one -> assessor.unchecked.contains(one.what().sign()));
     assessor.sparkline = assessor.sparkline(report, person);
@@ -128,12 +129,12 @@ final class ReviewAssessor {
 
   /// Records an assumption that the one-line summary must mention if the outcome is "nothing stands
   /// out".
-  void assume(String text) {
+  void recordAssumption(String text) {
     assumption = Optional.of(text);
   }
 
   /// Records that a vital sign had enough values to be checked.
-  void checked(String sign, double coverage) {
+  void markChecked(String sign, double coverage) {
     checked.add(sign);
     leastCoverage = Math.min(leastCoverage, coverage);
   }
@@ -145,7 +146,7 @@ final class ReviewAssessor {
   }
 
   /// Whether a finding so far has at least this severity.
-  boolean has(Severity severity) {
+  boolean hasFindingOfAtLeast(Severity severity) {
     return findings.stream().anyMatch(one -> one.what().severity().compareTo(severity) >= 0);
   }
 
@@ -178,7 +179,7 @@ final class ReviewAssessor {
           case NOT_JUDGED -> "Could not be judged: " + reasons().getFirst();
           case NOTHING_STANDS_OUT ->
               "Nothing stands out in "
-                  + FindingFormatter.list(checked)
+                  + FindingFormatter.joinNames(checked)
                   + (leastCoverage < 0.95
                       ? ", with values for at least %s of the time"
                           .formatted(FindingFormatter.percent(leastCoverage))
@@ -187,7 +188,7 @@ final class ReviewAssessor {
                   + (unchecked.isEmpty()
                       ? ""
                       : "; not checked: "
-                          + FindingFormatter.list(FindingFormatter.shortened(unchecked)));
+                          + FindingFormatter.joinNames(FindingFormatter.shortened(unchecked)));
         };
     return new Assessment(
         outcome,
@@ -224,7 +225,7 @@ final class ReviewAssessor {
   }
 
   /// Returns the columns, waveforms and notes that have values but were not checked.
-  private List<String> unchecked(Report report, Optional<Report.Person> person) {
+  private List<String> findUnchecked(Report report, Optional<Report.Person> person) {
     boolean scored =
         checked.contains(Summaries.NEWS2)
             || findings.stream().anyMatch(one -> one.what().sign().equals(Summaries.NEWS2));
@@ -246,8 +247,8 @@ final class ReviewAssessor {
       one.supplies().forEach(names::remove);
       one.together().ifPresent(found -> found.signs().forEach(names::remove));
     });
-    names.removeIf(
-        name -> checked.contains(name) || signs.containsKey(ArterialWave.signName(name, "Sys")));
+    names.removeIf(name ->
+        checked.contains(name) || signs.containsKey(ArterialWave.derivedChannelName(name, "Sys")));
     findings.stream()
         .map(Ranked::what)
         .filter(one -> one.severity() != Severity.MILD)
@@ -268,12 +269,12 @@ final class ReviewAssessor {
                 sign.getValue().worstEpisodes().stream()
                     .map(episode -> Map.entry(sign.getKey(), episode)))
             .min(Map.Entry.comparingByValue(Report.Episode.WORST_FIRST))
-            .map(worst -> words.episode(worst.getKey(), worst.getValue()));
+            .map(worst -> formatter.episode(worst.getKey(), worst.getValue()));
   }
 
   private void assess(Report report, Optional<Report.Person> person) {
     double rejected = (double) report.rejected() / report.rowsIn();
-    if (rejected >= MAX_REJECTED) {
+    if (rejected >= MAX_REJECTED_ROW_SHARE) {
       addDataProblem(rejected, FindingFormatter.percent(rejected) + " of the rows were rejected");
     }
     judgeRejectedRows(report, person);
@@ -315,7 +316,7 @@ final class ReviewAssessor {
         .orElseGet(() ->
             report.ecg().filter(ecg -> EcgWarnings.describes(ecg, warning)).isPresent()
                 ? Warning.ECG_FIGURES
-                : Warning.codeOf(warning));
+                : Warning.codeFromLegacyText(warning));
   }
 
   /// Reports rejected rows that have abnormal values. A row that names no known person counts for

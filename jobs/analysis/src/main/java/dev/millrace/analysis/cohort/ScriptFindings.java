@@ -32,8 +32,8 @@ public final class ScriptFindings {
 
   private ScriptFindings() {}
 
-  static void assess(ReviewAssessor assessor, ScriptReport.Run run, boolean stale) {
-    if (stale) {
+  static void assess(ReviewAssessor assessor, ScriptReport.Run run, boolean scriptChanged) {
+    if (scriptChanged) {
       assessor.addDataProblem(1, STALE);
     }
     run.failure().ifPresent(why -> assessor.addDataProblem(1, failure(why)));
@@ -54,7 +54,7 @@ public final class ScriptFindings {
 
   static List<SignSummary> figures(Report report, Optional<Report.Person> person) {
     return report.script().stream()
-        .flatMap(script -> script.of(person).figures().stream())
+        .flatMap(script -> script.runFor(person).figures().stream())
         .flatMap(figure ->
             figure.value().stream()
                 .map(value ->

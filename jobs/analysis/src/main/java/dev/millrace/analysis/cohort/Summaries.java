@@ -31,13 +31,14 @@ public final class Summaries {
 
   /// Summarizes a report.
   ///
-  /// @param stale whether the lab's analysis script has changed since the report was written
-  public static RecordingSummary of(Report report, boolean stale) {
+  /// @param scriptChanged whether the lab's analysis script has changed since the report was
+  ///   written
+  public static RecordingSummary of(Report report, boolean scriptChanged) {
     List<PersonSummary> persons =
         report.persons().isEmpty()
-            ? List.of(of(report, Optional.empty(), stale))
+            ? List.of(of(report, Optional.empty(), scriptChanged))
             : report.persons().stream()
-                .map(person -> of(report, Optional.of(person), stale))
+                .map(person -> of(report, Optional.of(person), scriptChanged))
                 .toList();
     return new RecordingSummary(
         report.file(),
@@ -49,7 +50,8 @@ public final class Summaries {
   }
 
   /// Summarizes one person or, if `person` is empty, a recording that has only waveforms.
-  private static PersonSummary of(Report report, Optional<Report.Person> person, boolean stale) {
+  private static PersonSummary of(
+      Report report, Optional<Report.Person> person, boolean scriptChanged) {
     DoubleSummaryStatistics chartTimes = new DoubleSummaryStatistics();
     if (person.flatMap(Report.Person::seconds).isEmpty()) {
       String name = person.map(Report.Person::name).orElse("");
@@ -62,15 +64,15 @@ public final class Summaries {
     }
     var period = Optional.of(chartTimes).filter(times -> times.getCount() > 0);
     RecordingClock clock = RecordingClock.of(report.start());
-    ReviewAssessor assessor = ReviewAssessor.of(report, person, stale);
+    ReviewAssessor assessor = ReviewAssessor.of(report, person, scriptChanged);
     return new PersonSummary(
         person.map(Report.Person::name).orElse(""),
         period
             .map(times -> clock.at(times.getMin()))
-            .or(() -> person.flatMap(Report.Person::from).map(clock::rewrite)),
+            .or(() -> person.flatMap(Report.Person::from).map(clock::formatIfSeconds)),
         period
             .map(times -> clock.at(times.getMax()))
-            .or(() -> person.flatMap(Report.Person::to).map(clock::rewrite)),
+            .or(() -> person.flatMap(Report.Person::to).map(clock::formatIfSeconds)),
         period
             .map(times -> round(times.getMax() - times.getMin()))
             .or(() -> person.flatMap(Report.Person::seconds)),
@@ -88,7 +90,7 @@ public final class Summaries {
 
   /// Whether the checks evaluate this entry: it is a vital sign with limits, the ECG, or the NEWS2
   /// early warning score.
-  public static boolean isJudged(SignSummary sign) {
+  public static boolean isEvaluatedByChecks(SignSummary sign) {
     return Stream.of("low_limit", "high_limit", "beats", "highest")
         .anyMatch(sign.figures()::containsKey);
   }
@@ -96,7 +98,7 @@ public final class Summaries {
   /// Whether a report lacks statistics that the current checks need, because an earlier release
   /// wrote it.
   public static boolean isOutdated(Report report) {
-    return report.checks().orElse(0) < Report.CHECKS;
+    return report.checks().orElse(0) < Report.CHECKS_VERSION;
   }
 
   /// The fraction of a person's recording time in which a vital sign has no gap.

@@ -62,7 +62,7 @@ final class VitalSignChecks {
         .forEach((name, sign) -> {
           new LimitChecks(assessor, name, name, sign).assess();
           sign.burden().ifPresent(burden -> judgeDesaturations(name, burden));
-          sign.lapses().ifPresent(lapses -> judgeTexts(name, lapses));
+          sign.lapses().ifPresent(lapses -> judgeTextCells(name, lapses));
           judgeCoverage(name, sign);
         });
     if (person.signs().values().stream().allMatch(sign -> sign.values().count() == 0)) {
@@ -77,7 +77,7 @@ final class VitalSignChecks {
             assessor.addDataProblem(
                 0,
                 "no sign changes %s, so the values may be frozen"
-                    .formatted(assessor.words.stretch(frozen))));
+                    .formatted(assessor.formatter.describePeriod(frozen))));
     person.news2().ifPresent(this::assess);
     person.zeros().stream().max(Report.Zeros.WORST_LAST).ifPresent(this::judgeZeros);
     person.together().ifPresent(this::judgeCombinedScore);
@@ -103,13 +103,13 @@ final class VitalSignChecks {
         .ifPresent(one ->
             assessor.addDataProblem(
                 1,
-                FindingFormatter.list(one.getValue())
+                FindingFormatter.joinNames(one.getValue())
                     + (one.getValue().size() == 1 ? " has" : " have")
                     + " no usable value "
-                    + assessor.words.stretch(one.getKey())));
+                    + assessor.formatter.describePeriod(one.getKey())));
   }
 
-  private void judgeTexts(String name, Report.Lapses lapses) {
+  private void judgeTextCells(String name, Report.Lapses lapses) {
     lapses.words().forEach(word -> addAlarmWordFinding(name, name, word));
     lapses
         .unreadable()
@@ -120,7 +120,7 @@ final class VitalSignChecks {
                     + (cell.cells() == 1
                         ? " has a cell that can't be read, "
                         : " has " + cell.cells() + " cells that can't be read, first ")
-                    + assessor.words.quote(cell)));
+                    + assessor.formatter.quote(cell)));
   }
 
   /// Reports an essential vital sign whose columns are empty. Monitors export columns for unused
@@ -145,12 +145,12 @@ final class VitalSignChecks {
                 .map(Report.Zeros::sign)
                 .filter(sign -> !sign.equals(zeros.sign()))
                 .toList();
-        assessor.assume(
+        assessor.recordAssumption(
             describe(zeros)
                 + ", taken for a loose sensor"
                 + (others.isEmpty()
                     ? ""
-                    : ", as are the zeros of " + FindingFormatter.list(others)));
+                    : ", as are the zeros of " + FindingFormatter.joinNames(others)));
       }
       case TOO_LONG -> assessor.addDataProblem(0.9, describe(zeros));
       case IN_EPISODE -> addZerosFinding(zeros, Severity.MODERATE, 0, "next to abnormal values");
@@ -188,7 +188,7 @@ final class VitalSignChecks {
   private String describe(Report.Zeros zeros) {
     return zeros.sign()
         + " reads 0 "
-        + assessor.words.stretch(zeros.stretch())
+        + assessor.formatter.describePeriod(zeros.stretch())
         + (zeros.allSeconds() > 1.1 * zeros.stretch().seconds()
             ? " (" + FindingFormatter.duration(zeros.allSeconds()) + " in all)"
             : "");
@@ -197,7 +197,7 @@ final class VitalSignChecks {
   /// Reports the combined NEWS2 points of several vital signs, but only if they are more severe
   /// than any existing finding.
   private void judgeCombinedScore(Report.Together found) {
-    if (!assessor.has(found.severity())) {
+    if (!assessor.hasFindingOfAtLeast(found.severity())) {
       boolean timed =
           person.signs().values().stream().allMatch(sign -> sign.spotChecks().isEmpty());
       assessor.addFinding(
@@ -206,11 +206,11 @@ final class VitalSignChecks {
           found.signs().getFirst(),
           "%s together have %s or more points of NEWS2 %s"
               .formatted(
-                  FindingFormatter.list(found.signs()),
+                  FindingFormatter.joinNames(found.signs()),
                   found.points(),
                   timed
-                      ? assessor.words.stretch(found.stretch())
-                      : assessor.words.at(found.stretch().from())),
+                      ? assessor.formatter.describePeriod(found.stretch())
+                      : assessor.formatter.at(found.stretch().from())),
           Optional.of(found.stretch().from()));
     }
   }
@@ -225,7 +225,7 @@ final class VitalSignChecks {
                 most.first().value() >= SEVERE_OXYGEN_FLOW ? Severity.SEVERE : Severity.MODERATE,
                 0.5,
                 "SpO2",
-                "Oxygen reaches " + assessor.words.quote(most),
+                "Oxygen reaches " + assessor.formatter.quote(most),
                 Optional.of(most.first())));
   }
 
@@ -233,12 +233,12 @@ final class VitalSignChecks {
   /// as a very low heart rate would be. Any other alarm word is a moderate finding.
   private void addAlarmWordFinding(String subject, String sign, Report.Quote word) {
     assessor.addFinding(
-        ChartedTexts.namesArrest(word.text()) ? Severity.SEVERE : Severity.MODERATE,
+        ChartedTexts.mentionsArrest(word.text()) ? Severity.SEVERE : Severity.MODERATE,
         0.5,
         sign,
         subject
             + " reads "
-            + assessor.words.quote(word)
+            + assessor.formatter.quote(word)
             + (word.cells() > 1 ? ", and " + word.cells() + " times in all" : ""),
         Optional.of(word.first()));
   }
@@ -247,13 +247,15 @@ final class VitalSignChecks {
   /// extrapolated to a full hour for comparison with the thresholds.
   private void judgeDesaturations(String name, Burden burden) {
     double fractionOfHour = Math.min(1, burden.seconds() / HOUR_SECONDS);
-    double byThree = burden.desaturations3PerHour().orElse(0.0);
-    double byFour = burden.desaturations4PerHour().orElse(0.0);
-    boolean deep = byFour * fractionOfHour >= MILD_ODI;
-    if (deep || byThree * fractionOfHour >= MODERATE_ODI) {
-      double index = deep ? byFour : byThree;
+    double threePointDropsPerHour = burden.desaturations3PerHour().orElse(0.0);
+    double fourPointDropsPerHour = burden.desaturations4PerHour().orElse(0.0);
+    boolean deep = fourPointDropsPerHour * fractionOfHour >= MILD_ODI;
+    if (deep || threePointDropsPerHour * fractionOfHour >= MODERATE_ODI) {
+      double index = deep ? fourPointDropsPerHour : threePointDropsPerHour;
       assessor.addFinding(
-          byFour * fractionOfHour >= SEVERE_ODI ? Severity.SEVERE : Severity.MODERATE,
+          fourPointDropsPerHour * fractionOfHour >= SEVERE_ODI
+              ? Severity.SEVERE
+              : Severity.MODERATE,
           index / 1000,
           name,
           "%s falls by %s points or more %s times an hour"
@@ -286,7 +288,7 @@ final class VitalSignChecks {
           1 - coverage,
           name + " has no value for " + FindingFormatter.percent(1 - coverage) + " of the time");
     } else if (values.count() >= MIN_VALUES && seconds >= MIN_SECONDS) {
-      assessor.checked(name, coverage);
+      assessor.markChecked(name, coverage);
     } else {
       assessor.recordTooShort(
           name
@@ -299,39 +301,39 @@ final class VitalSignChecks {
 
   private void assess(Report.Scores scores) {
     int score = scores.highestAtLeast().or(scores::highest).orElse(0);
-    if (score >= URGENT_NEWS2 && isScored(scores)) {
+    if (score >= URGENT_NEWS2 && news2Applies(scores)) {
       assessor.addFinding(
           score >= EMERGENCY_NEWS2 ? Severity.SEVERE : Severity.MODERATE,
           1,
           Summaries.NEWS2,
           "NEWS2 reaches "
               + score
-              + scores.peak().map(peak -> " " + assessor.words.at(peak)).orElse(""),
+              + scores.peak().map(peak -> " " + assessor.formatter.at(peak)).orElse(""),
           scores.peak());
     }
     scores
         .red()
         .forEach((parameter, point) -> {
-          boolean unwell = parameter.equals("consciousness");
+          boolean notAlert = parameter.equals("consciousness");
           String what =
-              unwell
+              notAlert
                   ? "Not alert"
                   : "A " + noun(parameter) + " of " + FindingFormatter.number(point.value());
           assessor.addFinding(
-              unwell ? Severity.SEVERE : Severity.MODERATE,
+              notAlert ? Severity.SEVERE : Severity.MODERATE,
               0,
               Summaries.NEWS2,
-              what + " " + assessor.words.at(point) + ", which is 3 points of NEWS2",
+              what + " " + assessor.formatter.at(point) + ", which is 3 points of NEWS2",
               Optional.of(point));
         });
     if (scores.complete() > 0) {
-      assessor.checked(Summaries.NEWS2, 1);
+      assessor.markChecked(Summaries.NEWS2, 1);
     }
   }
 
   /// Whether NEWS2 applies. Sleep and exercise also score points, so outside a ward at least one
   /// complete round of observations is required.
-  private boolean isScored(Report.Scores scores) {
+  private boolean news2Applies(Report.Scores scores) {
     return assessor.setting == Template.Setting.WARD || scores.complete() > 0;
   }
 

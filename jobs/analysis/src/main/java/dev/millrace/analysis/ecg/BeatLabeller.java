@@ -40,11 +40,11 @@ final class BeatLabeller {
   /// reaches this multiple of the usual one.
   private static final double LATE_INTERVAL_RATIO = 1.1;
 
-  /// Thresholds for the correlation with the usual P wave. Above `SAME_P`, a beat has the usual P
-  /// wave. Below `OTHER_P`, its P wave is absent or different.
-  private static final double SAME_P = 0.75;
+  /// Thresholds for the correlation with the usual P wave. Above `SAME_P_WAVE_CORRELATION`, a beat
+  /// has the usual P wave. Below `OTHER_P_WAVE_CORRELATION`, its P wave is absent or different.
+  private static final double SAME_P_WAVE_CORRELATION = 0.75;
 
-  private static final double OTHER_P = 0.5;
+  private static final double OTHER_P_WAVE_CORRELATION = 0.5;
 
   /// A beat with a different P wave is early if its interval shortens by this fraction.
   private static final double SHORTENING_WITH_OTHER_P = 0.07;
@@ -55,11 +55,11 @@ final class BeatLabeller {
 
   /// In an irregular rhythm, even normally conducted beats vary in shape. A shape deviation below
   /// this value doesn't make a beat ventricular.
-  private static final double ABERRANT = 1.2;
+  private static final double MAX_ABERRANT_DEVIATION = 1.2;
 
   /// A beat that follows an early beat is also early if its interval is at most this fraction of
   /// the usual one.
-  private static final double STILL_EARLY = 0.87;
+  private static final double STILL_EARLY_RATIO = 0.87;
 
   /// If two intervals together are shorter than this multiple of the usual one, the beat between
   /// them is an interpolated extra beat. It does not make the next beat early.
@@ -77,12 +77,12 @@ final class BeatLabeller {
   private final List<Qrs> beats = new ArrayList<>();
 
   /// The index of the first buffered beat that has not been passed on yet.
-  private int first;
+  private int firstPendingBeat;
 
-  private BeatLabel previous = BeatLabel.OTHER;
+  private BeatLabel previousLabel = BeatLabel.OTHER;
 
   /// The usual interval at the last normal beat.
-  private double lastUsual;
+  private double lastMedianInterval;
 
   BeatLabeller(Consumer<Beat> next) {
     this.next = next;
@@ -93,7 +93,7 @@ final class BeatLabeller {
     if (beats.size() == BUFFERED_BEATS) {
       new Series().labelAndEmit(BUFFERED_BEATS - MARGIN_BEATS);
       beats.subList(0, BUFFERED_BEATS - 2 * MARGIN_BEATS).clear();
-      first = MARGIN_BEATS;
+      firstPendingBeat = MARGIN_BEATS;
     }
   }
 
@@ -107,18 +107,19 @@ final class BeatLabeller {
     private final int[] runLengths = TachycardiaRuns.lengths(intervals);
     private final RhythmClassifier classifier = new RhythmClassifier(beats, intervals, runLengths);
 
-    private final double[] usual = usualIntervals();
+    private final double[] medianIntervals = computeMedianIntervals();
 
     void labelAndEmit(int end) {
-      for (int i = first; i < end; i++) {
+      for (int i = firstPendingBeat; i < end; i++) {
         Qrs beat = beats.get(i);
         Beat.Kind kind = classifier.kind(i);
         BeatLabel label = label(i, kind);
         boolean normal =
             label == BeatLabel.NORMAL
-                && previous == BeatLabel.NORMAL
+                && previousLabel == BeatLabel.NORMAL
                 && intervals[i] > 0
-                && (kind == Beat.Kind.IRREGULAR || !(intervals[i] >= LONGEST_NN * usual[i]));
+                && (kind == Beat.Kind.IRREGULAR
+                    || !(intervals[i] >= LONGEST_NN * medianIntervals[i]));
         boolean fast =
             label.isEarly()
                 || (runLengths[i] > 0
@@ -136,14 +137,17 @@ final class BeatLabeller {
                 classifier.isUndecided(i),
                 kind));
 
-        previous = label;
-        lastUsual = label == BeatLabel.NORMAL && usual[i] > 0 ? usual[i] : lastUsual;
+        previousLabel = label;
+        lastMedianInterval =
+            label == BeatLabel.NORMAL && medianIntervals[i] > 0
+                ? medianIntervals[i]
+                : lastMedianInterval;
       }
     }
 
     /// Returns the usual interval around each beat, as a running median of the means of two
     /// successive intervals. An early beat and its compensatory pause leave that mean unchanged.
-    private double[] usualIntervals() {
+    private double[] computeMedianIntervals() {
       double[] means = new double[intervals.length];
       Arrays.setAll(
           means,
@@ -175,30 +179,32 @@ final class BeatLabeller {
     private boolean isEarlyOfOtherShape(int i, Beat.Kind kind) {
       Qrs beat = beats.get(i);
       // A beat that follows its P wave almost on time is a fusion beat, or is conducted aberrantly.
-      if ((beat.atrialLikeness() > SAME_P
-              && intervalAt(i) > (1 - MIN_SHORTENING) * usual[i]
+      if ((beat.atrialLikeness() > SAME_P_WAVE_CORRELATION
+              && intervalAt(i) > (1 - MIN_SHORTENING) * medianIntervals[i]
               && runLengths[i] == 0)
           || (kind == Beat.Kind.IRREGULAR
               && beat.deviation()
-                  < (intervalAt(i) > (1 - MIN_SHORTENING) * usual[i]
+                  < (intervalAt(i) > (1 - MIN_SHORTENING) * medianIntervals[i]
                       ? VENTRICULAR_DEVIATION
-                      : ABERRANT)
+                      : MAX_ABERRANT_DEVIATION)
               && beat.pacing() == Qrs.Pacing.NONE)) {
         return false;
       }
-      if (previous == BeatLabel.NORMAL
+      if (previousLabel == BeatLabel.NORMAL
           && kind == Beat.Kind.REGULAR
           && beat.deviation() > VENTRICULAR_DEVIATION
-          && beat.atrialLikeness() < OTHER_P
+          && beat.atrialLikeness() < OTHER_P_WAVE_CORRELATION
           && beat.pacing() != Qrs.Pacing.SPIKE
-          && intervalAt(i) < LATE_INTERVAL_RATIO * usual[i]) {
+          && intervalAt(i) < LATE_INTERVAL_RATIO * medianIntervals[i]) {
         return true;
       }
       double expected =
-          previous == BeatLabel.EARLY_OTHER_SHAPE ? Math.max(usual[i], lastUsual) : usual[i];
+          previousLabel == BeatLabel.EARLY_OTHER_SHAPE
+              ? Math.max(medianIntervals[i], lastMedianInterval)
+              : medianIntervals[i];
       return runLengths[i] > 0
           || intervalAt(i) <= (1 - SHORTENING_WITH_OTHER_SHAPE) * expected
-          || (intervalAt(i) < LATE_INTERVAL_RATIO * usual[i]
+          || (intervalAt(i) < LATE_INTERVAL_RATIO * medianIntervals[i]
               && (kind == Beat.Kind.IRREGULAR
                   || intervalAt(i + 1) >= MIN_PAUSE_RATIO * intervalAt(i)));
     }
@@ -210,25 +216,27 @@ final class BeatLabeller {
       double share = 1 - (fall < MAX_SHORTENING ? Math.max(MIN_SHORTENING, fall) : MAX_SHORTENING);
       boolean sudden = !(intervalAt(i) > share * intervalAt(i - 1));
       boolean pause = !(intervalAt(i) > share * intervalAt(i + 1));
-      if (intervalAt(i) <= (1 - MAX_SHORTENING) * usual[i]) {
+      if (intervalAt(i) <= (1 - MAX_SHORTENING) * medianIntervals[i]) {
 
         boolean interpolated =
-            previous != BeatLabel.NORMAL
-                && intervalAt(i - 1) + intervalAt(i) < INTERPOLATED * usual[i];
-        return !interpolated && (sudden || previous.isEarly());
+            previousLabel != BeatLabel.NORMAL
+                && intervalAt(i - 1) + intervalAt(i) < INTERPOLATED * medianIntervals[i];
+        return !interpolated && (sudden || previousLabel.isEarly());
       }
-      if (previous == BeatLabel.EARLY && intervalAt(i) <= STILL_EARLY * usual[i]) {
+      if (previousLabel == BeatLabel.EARLY
+          && intervalAt(i) <= STILL_EARLY_RATIO * medianIntervals[i]) {
         return true;
       }
-      return (sudden && pause && intervalAt(i) <= (1 - MIN_SHORTENING) * usual[i])
-          || (hasOtherP(i)
+      return (sudden && pause && intervalAt(i) <= (1 - MIN_SHORTENING) * medianIntervals[i])
+          || (hasDifferentPWave(i)
               && intervalAt(i)
-                  <= (1 - SHORTENING_WITH_OTHER_P) * Math.min(usual[i], intervalAt(i - 1))
+                  <= (1 - SHORTENING_WITH_OTHER_P) * Math.min(medianIntervals[i], intervalAt(i - 1))
               && intervalAt(i + 1) >= MIN_PAUSE_RATIO * intervalAt(i));
     }
 
-    private boolean hasOtherP(int i) {
-      return classifier.atrialLikeness(i) > SAME_P && beats.get(i).atrialLikeness() < OTHER_P;
+    private boolean hasDifferentPWave(int i) {
+      return classifier.pWaveCorrelation(i) > SAME_P_WAVE_CORRELATION
+          && beats.get(i).atrialLikeness() < OTHER_P_WAVE_CORRELATION;
     }
 
     private double intervalAt(int i) {

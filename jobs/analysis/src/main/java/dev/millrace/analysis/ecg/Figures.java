@@ -7,7 +7,7 @@ final class Figures {
   private Figures() {}
 
   /// The rounded value, or nothing for NaN and infinity.
-  static Optional<Double> figure(double value) {
+  static Optional<Double> roundIfFinite(double value) {
     return Double.isFinite(value) ? Optional.of(round(value)) : Optional.empty();
   }
 

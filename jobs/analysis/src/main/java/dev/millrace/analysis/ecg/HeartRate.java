@@ -17,7 +17,7 @@ import java.util.function.DoubleFunction;
 final class HeartRate {
   private static final int MEDIAN_RADIUS_SECONDS = 5;
 
-  private final DerivedSign sign;
+  private final DerivedSign vitalSign;
   private final double[] rates = new double[2 * MEDIAN_RADIUS_SECONDS + 1];
   private double lastInterval = Double.NaN;
   private long nextSecond = Long.MIN_VALUE;
@@ -32,12 +32,14 @@ final class HeartRate {
             .or(() -> template.findByNameOrAlias("PULSE"))
             .filter(Column::hasLimits)
             .or(() ->
-                BuiltIn.named(template.setting().template())
+                BuiltIn.findByName(template.setting().template())
                     .flatMap(it -> it.findByNameOrAlias("HR")))
             .orElseThrow();
-    this.sign =
+    this.vitalSign =
         new DerivedSign(
-            rules.as("Heart rate", rules.unit(), limit -> limit), template, timeFormatter);
+            rules.withNameAndUnit("Heart rate", rules.unit(), limit -> limit),
+            template,
+            timeFormatter);
   }
 
   void add(Beat beat) throws IOException {
@@ -77,12 +79,12 @@ final class HeartRate {
   private void emitMedian(long fromSecond, long toSecond) throws IOException {
     double median = Medians.of(rates, 0, (int) Math.min(secondsSinceGap, rates.length));
     for (long second = fromSecond; second < toSecond; second++) {
-      sign.add((double) second, median);
+      vitalSign.add((double) second, median);
     }
   }
 
   Report.Sign finish(double seconds) throws IOException {
     flushBeforeGap();
-    return sign.finish(seconds);
+    return vitalSign.finish(seconds);
   }
 }

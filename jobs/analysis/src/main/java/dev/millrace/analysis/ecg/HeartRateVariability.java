@@ -1,6 +1,6 @@
 package dev.millrace.analysis.ecg;
 
-import static dev.millrace.analysis.ecg.Figures.figure;
+import static dev.millrace.analysis.ecg.Figures.roundIfFinite;
 
 import dev.millrace.analysis.report.EcgSummary;
 import java.util.Optional;
@@ -67,13 +67,15 @@ final class HeartRateVariability {
     spectrum.endWindow();
     return new EcgSummary.Variability(
         intervals.count,
-        figure(intervals.value()),
-        figure(Math.sqrt(differenceSquares / differences.count)),
-        differences.count == 0 ? Optional.empty() : figure(100.0 * over50 / intervals.count),
-        figure(spectrum.low()),
-        figure(spectrum.high()),
-        spectrum.high() < 0.001 ? Optional.empty() : figure(spectrum.low() / spectrum.high()),
-        figure(differences.value() / Math.sqrt(2)),
-        figure(sums.value() / Math.sqrt(2)));
+        roundIfFinite(intervals.value()),
+        roundIfFinite(Math.sqrt(differenceSquares / differences.count)),
+        differences.count == 0 ? Optional.empty() : roundIfFinite(100.0 * over50 / intervals.count),
+        roundIfFinite(spectrum.lowFrequencyPower()),
+        roundIfFinite(spectrum.highFrequencyPower()),
+        spectrum.highFrequencyPower() < 0.001
+            ? Optional.empty()
+            : roundIfFinite(spectrum.lowFrequencyPower() / spectrum.highFrequencyPower()),
+        roundIfFinite(differences.value() / Math.sqrt(2)),
+        roundIfFinite(sums.value() / Math.sqrt(2)));
   }
 }

@@ -13,11 +13,11 @@ import java.util.function.DoubleFunction;
 public final class IntervalAnalysis {
   private static final double SHORTEST_SECONDS = 0.2;
 
-  /// Values longer than this, and the millisecond values in `CODES`, are status codes from the
-  /// device rather than real intervals. They do not advance the time.
+  /// Values longer than this, and the millisecond values in `DEVICE_STATUS_CODES`, are status codes
+  /// from the device rather than real intervals. They do not advance the time.
   private static final double LONGEST_SECONDS = 900;
 
-  private static final Set<Double> CODES = Set.of(65_535.0, 99_999.0);
+  private static final Set<Double> DEVICE_STATUS_CODES = Set.of(65_535.0, 99_999.0);
 
   /// Beats are missing when the stated time is this far ahead of the sum of the intervals.
   private static final double MIN_GAP_SECONDS = 0.3;
@@ -48,7 +48,7 @@ public final class IntervalAnalysis {
   /// Adds an interval that begins where the previous one ends. NaN or a physiologically impossible
   /// value breaks the series.
   public void add(double millis) throws IOException {
-    double interval = CODES.contains(millis) ? Double.NaN : millis / 1000;
+    double interval = DEVICE_STATUS_CODES.contains(millis) ? Double.NaN : millis / 1000;
     if (!(interval >= SHORTEST_SECONDS && interval <= LONGEST_SECONDS)) {
       nextStartSeconds += interval > 0 && interval <= LONGEST_SECONDS ? interval : 0;
       seriesInterrupted = true;
@@ -58,13 +58,13 @@ public final class IntervalAnalysis {
       if (hasFirstBeat || nextStartSeconds > UsableSignalTracker.LONGEST_INTERVAL_SECONDS) {
         results.listener().gap(lastSeconds, nextStartSeconds, "missing");
       }
-      results.listener().beat(Qrs.timed(nextStartSeconds, Double.NaN));
+      results.listener().beat(Qrs.withTimingOnly(nextStartSeconds, Double.NaN));
     }
     nextStartSeconds += interval;
     lastSeconds = nextStartSeconds;
     hasFirstBeat = true;
     seriesInterrupted = false;
-    results.listener().beat(Qrs.timed(lastSeconds, interval));
+    results.listener().beat(Qrs.withTimingOnly(lastSeconds, interval));
     results.flush();
   }
 

@@ -39,17 +39,17 @@ final class IntervalPattern {
   IntervalPattern(double[] intervals, boolean[] premature) {
     this.sums = new double[MAX_LAG + 1][intervals.length + 1];
     this.counts = new int[MAX_LAG + 1][intervals.length + 1];
-    double[] known = new double[intervals.length];
+    double[] retainedIntervals = new double[intervals.length];
     int size = 0;
     for (int i = 0; i < intervals.length; i++) {
       for (int lag = 1; lag <= MAX_LAG; lag++) {
-        boolean counted = intervals[i] > 0 && size >= MAX_LAG && known[size - lag] > 0;
+        boolean counted = intervals[i] > 0 && size >= MAX_LAG && retainedIntervals[size - lag] > 0;
         counts[lag][i + 1] = counts[lag][i] + (counted ? 1 : 0);
         sums[lag][i + 1] =
-            sums[lag][i] + (counted ? Math.abs(intervals[i] - known[size - lag]) : 0);
+            sums[lag][i] + (counted ? Math.abs(intervals[i] - retainedIntervals[size - lag]) : 0);
       }
       if (intervals[i] > 0 || premature[i]) {
-        known[size++] = intervals[i];
+        retainedIntervals[size++] = intervals[i];
       }
     }
   }

@@ -17,15 +17,15 @@ final class LongestOscillation {
   private static final double MIN_ORDINARY_INTERVAL_SECONDS = 0.33;
 
   /// A stretch without any regular oscillation still counts if it lasts this long, includes a
-  /// period without beats, and has at least `MIN_ODD_BEATS` abnormal beats.
-  private static final double UNEVEN_SECONDS = 15;
+  /// period without beats, and has at least `MIN_ABNORMAL_BEATS` abnormal beats.
+  private static final double MIN_IRREGULAR_SECONDS = 15;
 
-  private static final int MIN_ODD_BEATS = 12;
+  private static final int MIN_ABNORMAL_BEATS = 12;
 
   /// This many consecutive ordinary beats end an episode. A beat in noise counts as half a beat.
-  private static final int ORDINARY_BEATS = 5;
+  private static final int BEATS_TO_END_EPISODE = 5;
 
-  private double ordinaryBeats = ORDINARY_BEATS;
+  private double ordinaryBeats = BEATS_TO_END_EPISODE;
   private double fromSeconds;
   private boolean oscillates;
   private int abnormalBeats;
@@ -41,7 +41,7 @@ final class LongestOscillation {
   /// the episode was last extended.
   void addBeat(Qrs beat) {
     boolean fast = beat.intervalSeconds() < MIN_ORDINARY_INTERVAL_SECONDS;
-    boolean inEpisode = ordinaryBeats < ORDINARY_BEATS;
+    boolean inEpisode = ordinaryBeats < BEATS_TO_END_EPISODE;
     if (beat.noisy()
         ? fast || (inEpisode && beat.hasOtherShape())
         : inEpisode && hasGap && (fast || (beat.hasOtherShape() && ordinaryBeats == 0))) {
@@ -53,18 +53,18 @@ final class LongestOscillation {
 
   /// Adds a stretch without beats. An oscillation or a plain absence of beats extends the episode.
   /// A long gap with any other cause, such as missing samples, ends it.
-  void gap(double from, double to, String reason) {
+  void addGap(double from, double to, String reason) {
     boolean isRegularOscillation = reason.equals(QrsFinder.OSCILLATION);
     if (isRegularOscillation || reason.equals(UsableSignalTracker.NO_BEATS)) {
       extend(from, to, isRegularOscillation);
       hasGap = true;
     } else if (to - from > 2 * UsableSignalTracker.LONGEST_INTERVAL_SECONDS) {
-      ordinaryBeats = ORDINARY_BEATS;
+      ordinaryBeats = BEATS_TO_END_EPISODE;
     }
   }
 
   private void extend(double from, double to, boolean isRegularOscillation) {
-    if (ordinaryBeats >= ORDINARY_BEATS) {
+    if (ordinaryBeats >= BEATS_TO_END_EPISODE) {
       fromSeconds = from;
       oscillates = false;
       abnormalBeats = 0;
@@ -74,7 +74,9 @@ final class LongestOscillation {
     ordinaryBeats = 0;
     oscillates |= isRegularOscillation;
     if ((oscillates
-            || (hasGap && abnormalBeats >= MIN_ODD_BEATS && to - fromSeconds >= UNEVEN_SECONDS))
+            || (hasGap
+                && abnormalBeats >= MIN_ABNORMAL_BEATS
+                && to - fromSeconds >= MIN_IRREGULAR_SECONDS))
         && to - fromSeconds > longestTo - longestFrom) {
       longestFrom = fromSeconds;
       longestTo = to;

@@ -94,13 +94,13 @@ final class PrematurePairs {
     double[] means = new double[intervals.length];
     Arrays.setAll(
         means, i -> i + 1 < means.length ? (intervals[i] + intervals[i + 1]) / 2 : Double.NaN);
-    double[] usual = Medians.movingMedian(means, MEDIAN_WINDOW_RADIUS);
+    double[] localMedian = Medians.movingMedian(means, MEDIAN_WINDOW_RADIUS);
     boolean[] paired = new boolean[intervals.length];
     for (int i = 1; i + 1 < intervals.length; i++) {
       if (!paired[i]
-          && intervals[i] < MAX_PREMATURE_RATIO * Math.min(usual[i], intervals[i - 1])
+          && intervals[i] < MAX_PREMATURE_RATIO * Math.min(localMedian[i], intervals[i - 1])
           && intervals[i] < MAX_PREMATURE_RATIO * means[i]
-          && Math.abs(means[i] / usual[i] - 1) < TOLERANCE) {
+          && Math.abs(means[i] / localMedian[i] - 1) < TOLERANCE) {
         paired[i] = true;
         paired[i + 1] = true;
       }

@@ -25,7 +25,7 @@ final class Rhythm {
 
   /// The time at which the current run of fast beats began, or NaN once the run has been counted in
   /// `fastRuns`.
-  private double runSeconds;
+  private double runStartSeconds;
 
   void add(Beat beat) {
     beats++;
@@ -33,11 +33,11 @@ final class Rhythm {
     earlyBeats += beat.label().isEarly() ? 1 : 0;
     fastInARow = beat.fast() ? fastInARow + 1 : 0;
     if (fastInARow == 1) {
-      runSeconds = beat.seconds();
+      runStartSeconds = beat.seconds();
     } else if (fastInARow >= RUN_BEATS
-        && 60 * (fastInARow - 1) / (beat.seconds() - runSeconds) > EcgSummary.Run.FAST_RATE) {
+        && 60 * (fastInARow - 1) / (beat.seconds() - runStartSeconds) > EcgSummary.Run.FAST_RATE) {
       fastRuns++;
-      runSeconds = Double.NaN;
+      runStartSeconds = Double.NaN;
     }
     kinds.merge(beat.rhythm(), 1L, Long::sum);
     if (!Double.isNaN(beat.intervalSeconds())) {
@@ -74,7 +74,7 @@ final class Rhythm {
   }
 
   /// The statistics of all RR intervals, in milliseconds.
-  DoubleSummaryStatistics millis() {
+  DoubleSummaryStatistics intervalMillis() {
     return millis;
   }
 

@@ -18,21 +18,21 @@ final class RhythmClassifier {
   private static final int LAGS = 3;
   private static final int WINDOW_RADIUS = 20;
 
-  /// A sequence of beats is irregular if its jitter reaches `JITTER`, or the lower
+  /// A sequence of beats is irregular if its jitter reaches `MIN_IRREGULAR_JITTER`, or the lower
   /// `JITTER_WITHOUT_P` when it has no steady P waves.
-  private static final double JITTER = 0.07;
+  private static final double MIN_IRREGULAR_JITTER = 0.07;
 
   private static final double JITTER_WITHOUT_P = 0.042;
 
   /// P waves are considered absent if their correlation is below this value.
-  private static final double WITHOUT_P = 0.7;
+  private static final double ABSENT_P_CORRELATION = 0.7;
 
   /// An irregular sequence lasts until the jitter falls below this fraction of the jitter limit, or
   /// P waves return.
   private static final double END_SHARE = 0.6;
 
   /// P waves are considered steady if their correlation reaches this value.
-  private static final double STEADY_P = 0.9;
+  private static final double STEADY_P_CORRELATION = 0.9;
 
   /// The fraction of an irregular sequence's beats that must reach the jitter limit.
   private static final double MIN_SHARE = 0.3;
@@ -42,7 +42,7 @@ final class RhythmClassifier {
   private static final double PAUSE_RATIO = 1.9;
 
   /// Wide beats are considered paced if their intervals stay this close to a constant.
-  private static final double TIMER_SECONDS = 0.002;
+  private static final double PACED_TOLERANCE_SECONDS = 0.002;
 
   private static final int PACED_WINDOW_RADIUS = 4;
 
@@ -99,14 +99,14 @@ final class RhythmClassifier {
             : pattern;
     this.breathing = new boolean[intervals.length];
     for (int i = 0; i < intervals.length; i++) {
-      if (irregular[i] && !(pWaveCorrelation[i] < WITHOUT_P) && pattern.isSmooth(i)) {
+      if (irregular[i] && !(pWaveCorrelation[i] < ABSENT_P_CORRELATION) && pattern.isSmooth(i)) {
         irregular[i] = false;
         breathing[i] = !premature[i] && intervals[i] > SHORTEST_BY_BREATHING * medians[i];
       }
     }
     for (int i = 0; i < runs.length; i += Math.max(1, runs[i])) {
       if (runs[i] > 2 * LAGS) {
-        judgeRun(i, Math.min(i + runs[i], runs.length), intervals);
+        markRunIfIrregular(i, Math.min(i + runs[i], runs.length), intervals);
       }
     }
     this.fibrillating = findFibrillation(intervals, plain);
@@ -134,7 +134,7 @@ final class RhythmClassifier {
     return !fibrillating[beat]
         && medians[beat] > SLOW_SECONDS
         && (irregular[beat] || jitter[beat] > JITTER_WITHOUT_P)
-        && !(pWaveCorrelation[beat] >= STEADY_P)
+        && !(pWaveCorrelation[beat] >= STEADY_P_CORRELATION)
         && !hasPattern(beat);
   }
 
@@ -153,7 +153,7 @@ final class RhythmClassifier {
   }
 
   /// The median correlation of the P waves around a beat. NaN if the recording has no ECG waveform.
-  double atrialLikeness(int beat) {
+  double pWaveCorrelation(int beat) {
     return pWaveCorrelation[beat];
   }
 
@@ -196,8 +196,8 @@ final class RhythmClassifier {
     int from = 0;
     int reached = 0;
     for (int i = 0; i <= found.length; i++) {
-      if (i < found.length && jitter[i] > END_SHARE * jitterLimit(i, STEADY_P)) {
-        reached += jitter[i] > jitterLimit(i, WITHOUT_P) ? 1 : 0;
+      if (i < found.length && jitter[i] > END_SHARE * jitterLimit(i, STEADY_P_CORRELATION)) {
+        reached += jitter[i] > jitterLimit(i, ABSENT_P_CORRELATION) ? 1 : 0;
       } else {
         if (reached > MIN_SHARE * (i - from)) {
           // Widen the marked stretch on both sides, because the moving median of the jitter lags:
@@ -238,10 +238,10 @@ final class RhythmClassifier {
           confirmed[i] > 0
               && isMostlyPlain(i)
               && lastingJitter[i] > MIN_FIBRILLATION_JITTER
-              && !(pWaveCorrelation[i] >= STEADY_P);
+              && !(pWaveCorrelation[i] >= STEADY_P_CORRELATION);
       boolean patterned = patterns[i] > 0 && lastingPatterns[i] > 0;
       found[i] &=
-          (irregular[i] && pWaveCorrelation[i] < WITHOUT_P)
+          (irregular[i] && pWaveCorrelation[i] < ABSENT_P_CORRELATION)
               || ((irregular[i] || scattered) && !patterned);
     }
     return found;
@@ -274,7 +274,7 @@ final class RhythmClassifier {
 
   /// Checks a fast run for irregularity on its own, because it may be too short to affect the
   /// surrounding medians.
-  private void judgeRun(int from, int to, double[] intervals) {
+  private void markRunIfIrregular(int from, int to, double[] intervals) {
     int[] plain = IntStream.range(from, to).filter(this::endsPlainInterval).toArray();
     if (Medians.of(jitters(plain, intervals)) > JITTER_WITHOUT_P) {
       Arrays.fill(irregular, from, to, true);
@@ -282,7 +282,7 @@ final class RhythmClassifier {
   }
 
   private double jitterLimit(int beat, double minPWaveCorrelation) {
-    return pWaveCorrelation[beat] < minPWaveCorrelation ? JITTER_WITHOUT_P : JITTER;
+    return pWaveCorrelation[beat] < minPWaveCorrelation ? JITTER_WITHOUT_P : MIN_IRREGULAR_JITTER;
   }
 
   /// Returns, for each beat, 1 if most of the beats around it appear to be triggered by a
@@ -299,7 +299,7 @@ final class RhythmClassifier {
               case WIDE ->
                   beats.size() > WINDOW_RADIUS
                           && !beats.get(i).hasOtherShape()
-                          && scatter[i] < TIMER_SECONDS
+                          && scatter[i] < PACED_TOLERANCE_SECONDS
                       ? 1
                       : 0;
               case SPIKE -> 1;

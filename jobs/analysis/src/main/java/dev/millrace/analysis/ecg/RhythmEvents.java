@@ -85,7 +85,7 @@ final class RhythmEvents {
   }
 
   private Optional<Report.Point> point(double value, double seconds) {
-    return Figures.figure(value)
+    return Figures.roundIfFinite(value)
         .map(known -> new Report.Point(known, round(seconds), timeFormatter.apply(round(seconds))));
   }
 

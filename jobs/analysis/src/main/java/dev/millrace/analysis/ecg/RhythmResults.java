@@ -1,7 +1,7 @@
 package dev.millrace.analysis.ecg;
 
-import static dev.millrace.analysis.ecg.Figures.figure;
 import static dev.millrace.analysis.ecg.Figures.round;
+import static dev.millrace.analysis.ecg.Figures.roundIfFinite;
 
 import dev.millrace.analysis.chart.ChartWriter;
 import dev.millrace.analysis.io.Output;
@@ -92,8 +92,8 @@ final class RhythmResults {
     windows.finish();
     beatChart.finish();
     rateChart.finish();
-    findings.chart(beatChart.describe(EcgAnalysis.BEATS, ""));
-    findings.chart(rateChart.describe(EcgAnalysis.RATE, "bpm"));
+    findings.addChart(beatChart.describe(EcgAnalysis.BEATS, ""));
+    findings.addChart(rateChart.describe(EcgAnalysis.RATE, "bpm"));
     EcgSummary summary = summary(seconds);
     findings.ecg(summary);
     EcgWarnings.of(summary, rhythm.isMostlyRegular())
@@ -134,21 +134,21 @@ final class RhythmResults {
       best = beatsOfLead[lead] > beatsOfLead[best] ? lead : best;
       shares.put(leads.get(lead), round((double) beatsOfLead[lead] / Math.max(1, rhythm.beats())));
     }
-    double usable = seconds - signalTracker.stretchSeconds() - signalTracker.noisySeconds();
+    double usable = seconds - signalTracker.unusableSeconds() - signalTracker.noisySeconds();
     return new EcgSummary(
         leads.get(best),
         round(hertz),
         rhythm.beats(),
         rhythm.normalBeats(),
         rhythm.earlyBeats(),
-        figure(rhythm.meanRate()),
-        figure(60_000 / rhythm.meanRate()),
-        figure(rhythm.millis().getMin()),
-        figure(rhythm.millis().getMax()),
+        roundIfFinite(rhythm.meanRate()),
+        roundIfFinite(60_000 / rhythm.meanRate()),
+        roundIfFinite(rhythm.intervalMillis().getMin()),
+        roundIfFinite(rhythm.intervalMillis().getMax()),
         rhythm.variability(),
-        round(signalTracker.stretchSeconds()),
-        signalTracker.stretchCount(),
-        signalTracker.stretches(),
+        round(signalTracker.unusableSeconds()),
+        signalTracker.unusableStretchCount(),
+        signalTracker.unusableStretches(),
         Optional.of(
             new EcgSummary.Quality(
                 round(seconds),

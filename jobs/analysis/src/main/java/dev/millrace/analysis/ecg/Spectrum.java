@@ -38,13 +38,13 @@ final class Spectrum {
 
   /// The power from 0.04 to 0.15 Hz, in the windows that have ended. It is NaN if none is long
   /// enough.
-  double low() {
+  double lowFrequencyPower() {
     return lfSum / spectrumSeconds;
   }
 
   /// The power from 0.15 to 0.4 Hz, in the windows that have ended. It is NaN if none is long
   /// enough.
-  double high() {
+  double highFrequencyPower() {
     return hfSum / spectrumSeconds;
   }
 

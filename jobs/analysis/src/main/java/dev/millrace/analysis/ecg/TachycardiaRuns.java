@@ -28,7 +28,7 @@ final class TachycardiaRuns {
 
   /// A run of more than this many beats must exceed 100 beats per minute. Otherwise, the adjacent
   /// slow rhythm may be the abnormal one, as when every second beat is blocked.
-  private static final int SHORT_RUN = 5;
+  private static final int MAX_SHORT_RUN_BEATS = 5;
 
   private static final double SLOWEST_SECONDS = 0.6;
 
@@ -79,8 +79,9 @@ final class TachycardiaRuns {
     backward.findRuns(false);
     for (int i = 0; i < intervals.length; i++) {
       int length = backward.lengths[intervals.length - 1 - i];
-      if (length > SHORT_RUN) {
-        if (Arrays.stream(runs.lengths, i, i + length).allMatch(known -> known < length)) {
+      if (length > MAX_SHORT_RUN_BEATS) {
+        if (Arrays.stream(runs.lengths, i, i + length)
+            .allMatch(existingLength -> existingLength < length)) {
           Arrays.fill(runs.lengths, i, i + length, length);
         }
         i += length - 1;
@@ -123,15 +124,15 @@ final class TachycardiaRuns {
 
   /// Returns the index of the first beat after the run that begins at `start`, or `start` if no run
   /// begins there.
-  private int findEndOfRun(int start, double usual) {
-    double limit = FAST_INTERVAL_RATIO * usual;
+  private int findEndOfRun(int start, double baselineInterval) {
+    double limit = FAST_INTERVAL_RATIO * baselineInterval;
     int end = start;
     double sum = 0;
     for (; end < intervals.length && intervals[end] <= limit && end - start <= MAX_BEATS; end++) {
       sum += intervals[end];
     }
     int count = end - start;
-    if (count > MAX_BEATS && isParoxysmal(start, usual)) {
+    if (count > MAX_BEATS && isParoxysmal(start, baselineInterval)) {
       while (end < intervals.length && intervals[end] <= limit) {
         end++;
       }
@@ -141,32 +142,32 @@ final class TachycardiaRuns {
         end == intervals.length || !(intervals[end] < SUDDEN_CHANGE_RATIO * intervals[end - 1]);
     boolean hasAdjacentInterval =
         intervals[start - 1] > 0 || (end < intervals.length && intervals[end] > 0);
-    if (!sudden && count > SHORT_RUN && intervals[start - 1] > 0) {
+    if (!sudden && count > MAX_SHORT_RUN_BEATS && intervals[start - 1] > 0) {
       double fast = Medians.of(intervals, start, count);
-      return fast < Math.min(SLOWEST_SECONDS, CLEARLY_FAST * usual)
-          ? endOfRamp(start, end, usual)
+      return fast < Math.min(SLOWEST_SECONDS, CLEARLY_FAST * baselineInterval)
+          ? endOfRamp(start, end, baselineInterval)
           : start;
     }
     return count >= 2
             && sudden
             && hasAdjacentInterval
-            && (count <= SHORT_RUN || sum / count < SLOWEST_SECONDS)
+            && (count <= MAX_SHORT_RUN_BEATS || sum / count < SLOWEST_SECONDS)
         ? end
         : start;
   }
 
   /// Whether a run is at full speed from its first beats on.
-  private boolean isParoxysmal(int start, double usual) {
+  private boolean isParoxysmal(int start, double baselineInterval) {
     return intervals[start - 1] > 0
         && Medians.of(intervals, start, BASELINE_BEATS)
-            < Math.min(PAROXYSMAL_SECONDS, CLEARLY_FAST * usual);
+            < Math.min(PAROXYSMAL_SECONDS, CLEARLY_FAST * baselineInterval);
   }
 
   /// Returns the first beat at or after `from` at which the usual rhythm has returned, or `start`
   /// if that takes too long.
-  private int endOfRamp(int start, int from, double usual) {
+  private int endOfRamp(int start, int from, double baselineInterval) {
     for (int end = from; end < Math.min(intervals.length, from + MAX_RAMP_BEATS); end++) {
-      if (intervals[end] >= RECOVERED * usual) {
+      if (intervals[end] >= RECOVERED * baselineInterval) {
         return end;
       }
     }

@@ -33,7 +33,7 @@ final class UsableSignalTracker implements QrsFinder.Listener {
   private double noisySeconds;
 
   /// The number of waves that were taken for T waves but may be early beats.
-  private long doubtfulWaves;
+  private long doubtfulWaveCount;
 
   /// The time of the last beat, or the end of the last gap.
   private double lastSeconds;
@@ -84,12 +84,12 @@ final class UsableSignalTracker implements QrsFinder.Listener {
   }
 
   @Override
-  public void doubtfulWave() {
-    doubtfulWaves++;
+  public void possibleEarlyBeat() {
+    doubtfulWaveCount++;
   }
 
   long doubtfulWaves() {
-    return doubtfulWaves;
+    return doubtfulWaveCount;
   }
 
   /// Records that no beat occurred between the last beat or gap and `seconds`.
@@ -109,15 +109,15 @@ final class UsableSignalTracker implements QrsFinder.Listener {
   }
 
   /// Returns the earliest stretches without a signal, up to the number that a report lists.
-  List<EcgSummary.Stretch> stretches() {
+  List<EcgSummary.Stretch> unusableStretches() {
     return stretches;
   }
 
-  long stretchCount() {
+  long unusableStretchCount() {
     return stretchCount;
   }
 
-  double stretchSeconds() {
+  double unusableSeconds() {
     return stretchSeconds;
   }
 
@@ -130,7 +130,7 @@ final class UsableSignalTracker implements QrsFinder.Listener {
       stretches.add(new EcgSummary.Stretch(round(fromSeconds), round(toSeconds), reason));
     }
     stretchSeconds += toSeconds - fromSeconds;
-    oscillation.gap(fromSeconds, toSeconds, reason);
+    oscillation.addGap(fromSeconds, toSeconds, reason);
     lastStretchWasFlat = reason.equals("flat");
     if (!lastStretchWasFlat && !reason.equals(NO_BEATS)) {
       pauseStart = toSeconds;

@@ -42,11 +42,11 @@ public final class Output implements Closeable {
   /// Creates an empty result.
   ///
   /// @param cancellationCheck throws when the work is cancelled
-  /// @param assistance asks the worker to run work on an idle slot, like
+  /// @param idleSlotRequester asks the worker to run work on an idle slot, like
   ///   [dev.millrace.program.TaskContext#offerToIdleSlot]
-  public Output(Runnable cancellationCheck, Consumer<BooleanSupplier> assistance) {
+  public Output(Runnable cancellationCheck, Consumer<BooleanSupplier> idleSlotRequester) {
     this.cancellationCheck = cancellationCheck;
-    this.queue = new WorkQueue(assistance);
+    this.queue = new WorkQueue(idleSlotRequester);
   }
 
   /// Returns a queue for pieces of work that are independent and may run in parallel.
@@ -68,7 +68,7 @@ public final class Output implements Closeable {
     return spool;
   }
 
-  /// Lets [#createFinal] write straight to `target`, without buffering in a temporary file.
+  /// Lets [#createStreamed] write straight to `target`, without buffering in a temporary file.
   public void streamTo(Store target) {
     store = Optional.of(target);
   }
@@ -76,7 +76,7 @@ public final class Output implements Closeable {
   /// Begins a large file that won't be read back or replaced. The first such file is written
   /// straight to the destination, if `streamTo` has set one. Otherwise it is buffered like any
   /// other file. Only the task's thread may write to the stream, and it should write large blocks.
-  public OutputStream createFinal(String name) {
+  public OutputStream createStreamed(String name) {
     if (store.isEmpty() || streaming) {
       return create(name);
     }

@@ -37,7 +37,7 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
   }
 
   @Override
-  public List<String> notLimited() {
+  public List<String> unenforcedLimits() {
     return script.map(Script::notLimited).orElse(List.of());
   }
 
@@ -65,7 +65,7 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
   public Bytes run(PieceInput input, OutputStream resultStream, TaskContext context)
       throws IOException {
     List<Source> files = files(input);
-    if (files.size() > 1 && !Signals.isMain(files.getFirst().name())) {
+    if (files.size() > 1 && !Signals.isMainFile(files.getFirst().name())) {
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
           "recording: several inputs, and the first is not a WFDB header: use 'millrace analyse'");
@@ -126,9 +126,9 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
         return 0;
       }
       if (position != progressBytes) {
-        int most =
+        int maxLength =
             position < progressBytes ? (int) Math.min(length, progressBytes - position) : length;
-        return input.readInput(segment, position, target, offset, most);
+        return input.readInput(segment, position, target, offset, maxLength);
       }
       int n = input.read(segment, position, target, offset, length);
       progressBytes += n;

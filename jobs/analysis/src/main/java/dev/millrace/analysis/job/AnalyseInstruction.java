@@ -29,7 +29,7 @@ public final class AnalyseInstruction implements Instruction {
 
   /// Returns the program for a job that analyses a recording with this template.
   ///
-  /// @param template in the form that [TemplateJson#argument] produces
+  /// @param template in the form that [TemplateJson#toJobArgument] produces
   public static Program program(String template) {
     return new Program.Instruction(
         INFO.name(),
@@ -44,13 +44,13 @@ public final class AnalyseInstruction implements Instruction {
     return INFO;
   }
 
-  /// Returns the version of this instruction's behaviour. It increases with [Report#CHECKS], the
-  /// version of the analysis's checks. This ensures that an outdated result, which a rule (an
-  /// automation on a folder) still has to recompute, is never shown with the outcome "nothing
-  /// stands out".
+  /// Returns the version of this instruction's behaviour. It increases with
+  /// [Report#CHECKS_VERSION], the version of the analysis's checks. This ensures that an outdated
+  /// result, which a rule (an automation on a folder) still has to recompute, is never shown with
+  /// the outcome "nothing stands out".
   @Override
   public long semantics() {
-    return Report.CHECKS + 2L;
+    return Report.CHECKS_VERSION + 2L;
   }
 
   @Override

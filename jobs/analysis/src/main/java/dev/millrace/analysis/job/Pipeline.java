@@ -33,10 +33,10 @@ public final class Pipeline {
   ///
   /// @throws IOException if temporary data can't be written
   public static Report run(
-      Recording recording, Template given, Output output, Optional<ScriptRuns> script)
+      Recording recording, Template baseTemplate, Output output, Optional<ScriptRuns> script)
       throws IOException {
     String file = recording.main().name();
-    Template template = given.forFile(file);
+    Template template = baseTemplate.forFile(file);
     var findings = new Findings();
     findings.setting(template.setting());
     if (!template.usesNews2()) {
@@ -44,7 +44,7 @@ public final class Pipeline {
     }
     Report report;
     try {
-      if (Signals.isMain(file)) {
+      if (Signals.isMainFile(file)) {
         Signals.analyse(recording, template, output, findings);
       } else {
         TableAnalysis.run(
@@ -53,7 +53,7 @@ public final class Pipeline {
             template,
             output,
             findings,
-            output::createFinal);
+            output::createStreamed);
       }
       if (script.isPresent()) {
         findings.script(script.get().run(findings.personNames()));
@@ -65,7 +65,7 @@ public final class Pipeline {
     } catch (UnreadableTableException | AmbiguousFileException e) {
       output.keepOnly(Set.of(REJECTS, "changes.csv"));
       List<FormatQuestion> questions =
-          e instanceof AmbiguousFileException open ? open.questions() : List.of();
+          e instanceof AmbiguousFileException ambiguous ? ambiguous.questions() : List.of();
       report =
           findings.report(
               file, template.name(), Optional.of(String.valueOf(e.getMessage())), questions);

@@ -17,8 +17,8 @@ record RedactedInput(List<Segment> segments, List<Source> files) implements Piec
   static Optional<PieceInput> of(
       List<Segment> segments, List<Source> files, Template template, Runnable cancellationCheck)
       throws IOException {
-    return Redaction.of(files, template, Long.MAX_VALUE, cancellationCheck)
-        .map(shown -> new RedactedInput(segments, shown));
+    return Redaction.redact(files, template, Long.MAX_VALUE, cancellationCheck)
+        .map(redacted -> new RedactedInput(segments, redacted));
   }
 
   @Override

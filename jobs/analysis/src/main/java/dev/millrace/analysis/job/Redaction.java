@@ -27,7 +27,7 @@ public final class Redaction {
   /// @param files the recording's files, with the main file first
   public static boolean staysInCluster(List<Source> files, Template template) {
     try {
-      return of(files, template, FIRST_LINES, () -> {}).isEmpty();
+      return redact(files, template, FIRST_LINES, () -> {}).isEmpty();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -35,15 +35,15 @@ public final class Redaction {
 
   /// Returns the files in the form in which they may leave the cluster. Returns empty if they must
   /// stay in the cluster or can't be read.
-  static Optional<List<Source>> of(
+  static Optional<List<Source>> redact(
       List<Source> files, Template template, long maxLines, Runnable cancellationCheck)
       throws IOException {
     if (!template.person().isEmpty() || template.files().isPresent()) {
       return Optional.empty();
     }
     try {
-      if (Signals.isMain(files.getFirst().name())) {
-        return SignalRedaction.of(files, maxLines);
+      if (Signals.isMainFile(files.getFirst().name())) {
+        return SignalRedaction.redact(files, maxLines);
       }
       return files.size() == 1
               && TableRedaction.isAnonymous(files.getFirst(), template, maxLines, cancellationCheck)

@@ -56,7 +56,7 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
     if (timing.sampling().perSecond() >= EcgAnalysis.MIN_HERTZ) {
       leads(checkCancelled).forEach(column -> uses.put(column, Field.Use.LEAD));
     } else {
-      scan.numeric().stream()
+      scan.numericColumns().stream()
           .map(scan::bestName)
           .filter(name -> LeadNames.isLead(name) && timing.sampling().perSecond() > 2)
           .findFirst()
@@ -67,8 +67,8 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
                           .formatted(name))));
     }
     if (uses.isEmpty()) {
-      scan.intervals().stream()
-          .filter(this::hasEachBeat)
+      scan.rrIntervalCandidates().stream()
+          .filter(this::hasOneIntervalPerBeat)
           .findFirst()
           .ifPresent(column ->
               uses.put(
@@ -90,12 +90,12 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
   /// like heartbeats.
   boolean rowsAreBeats() {
     List<Long> times = timing.micros();
-    if (!scan.header().wide()
-        || !scan.numeric().isEmpty()
+    if (!scan.header().isWide()
+        || !scan.numericColumns().isEmpty()
         || times.size() < MIN_BEATS
         || scan.template().method().equals(Optional.of(Template.Method.VITALS))
-        || !scan.measured().stream()
-            .allMatch(i -> scan.sample().mostly(i, BEAT_LABEL.asMatchPredicate()))) {
+        || !scan.measurementColumns().stream()
+            .allMatch(i -> scan.sample().mostCellsMatch(i, BEAT_LABEL.asMatchPredicate()))) {
       return false;
     }
     long[] steps =
@@ -110,7 +110,8 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
     if (beats) {
       warnings.accept(
           new Warning(
-              Warning.INFERRED, "the table is read as the times of heartbeats" + Report.BY_VALUES));
+              Warning.INFERRED,
+              "the table is read as the times of heartbeats" + Report.INFERRED_BY_VALUES_PHRASE));
     }
     return beats;
   }
@@ -120,13 +121,13 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
   /// columns are tested for an ECG waveform.
   private List<Integer> leads(Runnable checkCancelled) throws IOException {
     Template template = scan.template();
-    List<Integer> numeric = scan.numeric();
+    List<Integer> numeric = scan.numericColumns();
     List<Integer> leads =
         numeric.stream()
             .filter(i ->
                 template
                     .lead()
-                    .map(scan.sample().heading(i)::is)
+                    .map(scan.sample().heading(i)::hasName)
                     .orElseGet(() ->
                         LeadNames.isLead(scan.bestName(i))
                             || (template.method().isPresent() && numeric.size() == 1)))
@@ -138,7 +139,7 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
                     || scan.sample()
                         .heading(i)
                         .unit()
-                        .flatMap(Units::known)
+                        .flatMap(Units::canonical)
                         .orElse("")
                         .endsWith("v")
                     || numeric.size() == 1)
@@ -146,7 +147,7 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
             .toList();
     if (leads.isEmpty() && template.lead().isEmpty()) {
       leads =
-          probe(
+          columnsThatLookLikeEcg(
               candidates.stream().filter(i -> scan.sample().heading(i).hasGenericName()).toList(),
               checkCancelled);
       leads.forEach(i ->
@@ -154,7 +155,7 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
               Warning.inferred(
                   name(i),
                   "%s is read as a lead of an ECG%s: --answer algorithm.name=vitals says otherwise"
-                      .formatted(name(i), Report.BY_VALUES))));
+                      .formatted(name(i), Report.INFERRED_BY_VALUES_PHRASE))));
     }
     if (leads.isEmpty() && !numeric.isEmpty()) {
       warnings.accept(
@@ -171,7 +172,8 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
     return scan.header().names().get(column);
   }
 
-  private List<Integer> probe(List<Integer> columns, Runnable checkCancelled) throws IOException {
+  private List<Integer> columnsThatLookLikeEcg(List<Integer> columns, Runnable checkCancelled)
+      throws IOException {
     double rate = timing.sampling().perSecond();
     int rowsLeft = columns.isEmpty() ? 0 : (int) Math.min(MAX_PROBE_SAMPLES, PROBE_SECONDS * rate);
     List<DoubleStream.Builder> samples = columns.stream().map(_ -> DoubleStream.builder()).toList();
@@ -191,7 +193,7 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
 
   /// Adds up the intervals in a cell. A chest strap writes all intervals of one second into a
   /// single cell.
-  private static double sum(String cell) {
+  private static double sumIntervals(String cell) {
     List<String> several = Field.numbers(cell);
     return (several.isEmpty() ? Stream.of(cell) : several.stream())
         .mapToDouble(number -> Numbers.parse(number.replace(',', '.'), '.'))
@@ -207,9 +209,10 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
   /// name indicates intervals or the row spacing varies. Third, the name indicates intervals, they
   /// add up to the elapsed time to within 10 %, and either the row spacing varies or some cells
   /// hold several intervals.
-  private boolean hasEachBeat(int column) {
+  private boolean hasOneIntervalPerBeat(int column) {
     double unit = scan.intervalUnit(column).orElseThrow().unitMicros();
-    double[] values = scan.sample().cells(column).mapToDouble(BeatSourceColumns::sum).toArray();
+    double[] values =
+        scan.sample().cells(column).mapToDouble(BeatSourceColumns::sumIntervals).toArray();
     int[] rows =
         IntStream.range(0, values.length)
             .filter(i -> values[i] > 0 && timing.micros().get(i) != DateText.NONE)

@@ -21,17 +21,19 @@ final class ColumnProfile {
   /// Digits that count as text instead of a number: 16 or more, or at least four that start with a
   /// zero, such as `0042`.
   private static final Pattern IDENTIFIER = Pattern.compile("-?\\d{16,}|0\\d{3,}");
+
   private static final Pattern NO_OR_CANNULA = Pattern.compile("[nN]");
 
   /// Loosely matches a list of numbers, such as `65 85`. It is applied only to cells that
   /// `Field.numbers` could not split.
   private static final Pattern NUMBER_LIST =
       Pattern.compile("\\[?[-\\d.]++[ ,;|\\]][-\\d. ,;|\\]]*+");
+
   private static final Pattern YES = Pattern.compile("(?i)y|yes|j");
 
   /// Placeholder values that devices write when they have no reading, in addition to zero and
   /// negative numbers.
-  private static final Set<Double> CODES =
+  private static final Set<Double> NO_READING_CODES =
       Set.of(127.0, 255.0, 511.0, 999.0, 9999.0, 32767.0, 65535.0, 8388607.0);
 
   private double[] values = {};
@@ -67,19 +69,21 @@ final class ColumnProfile {
       changes += numbers++ > 0 && value != last ? 1 : 0;
       last = value;
       unit =
-          unit.isEmpty() && !quantity.get().unit().isEmpty() && Quantity.marked(cell).isEmpty()
+          unit.isEmpty()
+                  && !quantity.get().unit().isEmpty()
+                  && Quantity.parseFlagged(cell).isEmpty()
               ? quantity.get().unit()
               : unit;
       keep(value);
       return Optional.of(quantity.get().number());
     }
-    List<String> several = Field.numbers(cell);
+    List<String> numbersInCell = Field.numbers(cell);
     Optional<Quantity.Bound> bound = Quantity.Bound.of(cell);
-    if (!several.isEmpty() || bound.isPresent()) {
+    if (!numbersInCell.isEmpty() || bound.isPresent()) {
       numbers++;
-      twoNumberCells += several.size() == 2 ? 1 : 0;
-      qualityCells += several.size() == 2 && isQuality(several) ? 1 : 0;
-      several.forEach(number -> keep(new Quantity(number, "").value()));
+      twoNumberCells += numbersInCell.size() == 2 ? 1 : 0;
+      qualityCells += numbersInCell.size() == 2 && isQuality(numbersInCell) ? 1 : 0;
+      numbersInCell.forEach(number -> keep(new Quantity(number, "").value()));
       bound.ifPresent(one -> keep(one.value()));
       return Optional.empty();
     }
@@ -115,14 +119,14 @@ final class ColumnProfile {
   }
 
   private void keep(double value) {
-    if (valueCount < MAX_VALUES && value > 0 && !CODES.contains(value)) {
+    if (valueCount < MAX_VALUES && value > 0 && !NO_READING_CODES.contains(value)) {
       values = valueCount == values.length ? Arrays.copyOf(values, 2 * valueCount + 8) : values;
       values[valueCount++] = value;
     }
   }
 
   /// Whether the cells so far leave the type undetermined: there have been no numbers, and no text
-  /// other than the ambiguous `N` (see `onlyN`).
+  /// other than the ambiguous `N` (see `hasOnlyLetterN`).
   boolean isUndetermined() {
     return numbers + pressureCells == 0 && !sawOtherText;
   }
@@ -163,17 +167,17 @@ final class ColumnProfile {
     return unit;
   }
 
-  /// Returns the first positive numbers, excluding the placeholders in `CODES`.
+  /// Returns the first positive numbers, excluding the placeholders in `NO_READING_CODES`.
   DoubleStream values() {
     return Arrays.stream(values, 0, valueCount);
   }
 
-  boolean mostly(DoublePredicate test) {
+  boolean mostValuesMatch(DoublePredicate test) {
     return values().filter(test).count() * 2 > valueCount;
   }
 
   boolean mostlyBetween(double low, double high) {
-    return mostly(value -> value >= low && value <= high);
+    return mostValuesMatch(value -> value >= low && value <= high);
   }
 
   /// Whether the value changes frequently from row to row, as in a waveform.
@@ -187,7 +191,7 @@ final class ColumnProfile {
 
   /// Whether `N` is the column's only text value. It may mean either "no oxygen" or "nasal
   /// cannula".
-  boolean onlyN() {
+  boolean hasOnlyLetterN() {
     return sawLetterN && !sawOtherText;
   }
 }

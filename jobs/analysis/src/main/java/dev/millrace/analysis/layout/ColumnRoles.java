@@ -48,12 +48,13 @@ record ColumnRoles(Sample sample, Template template) {
   private static final Pattern IDENTIFIER =
       Pattern.compile(
           "(?:.*(?<!val|ac|flu|liqu|carot|lip|o))?id|.*(?:nr|number)|(?:sample|frame|row|packet|n)?(?:|index|idx|no|seq|counter)|sampleinterval|unnamed0");
+
   private static final int MAX_KEYS = 12;
   private static final int LONGEST_LABEL = 64;
   private static final int MAX_LABELS = 100;
 
   static boolean isIdentifier(Heading heading) {
-    return heading.matches(IDENTIFIER) && heading.unit().flatMap(Units::known).isEmpty();
+    return heading.matches(IDENTIFIER) && heading.unit().flatMap(Units::canonical).isEmpty();
   }
 
   /// Determines all the roles. For example, in a table with the columns
@@ -62,11 +63,11 @@ record ColumnRoles(Sample sample, Template template) {
   /// *wide*: it has one column per vital sign.
   Header header() {
     TimeColumns time = TimeColumns.find(sample, template.clock());
-    Optional<Template.Measurements> stated = template.measurements();
-    Optional<Integer> statedChannel =
-        stated.flatMap(Template.Measurements::channel).map(sample::indexOfColumn);
+    Optional<Template.Measurements> configured = template.measurements();
+    Optional<Integer> configuredChannel =
+        configured.flatMap(Template.Measurements::channel).map(sample::indexOfColumn);
     int value =
-        stated
+        configured
             .flatMap(Template.Measurements::value)
             .map(sample::indexOfColumn)
             .or(() ->
@@ -75,25 +76,27 @@ record ColumnRoles(Sample sample, Template template) {
                     .findFirst())
             .orElseGet(() ->
                 findValueColumn(
-                    statedChannel.orElseGet(() -> hasColumnOfSign() ? -1 : channel(-1)), time));
-    int channel = value < 0 ? -1 : statedChannel.orElseGet(() -> channel(value));
-    if (stated.isPresent() && channel < 0) {
+                    configuredChannel.orElseGet(
+                        () -> hasVitalSignColumn() ? -1 : findChannelColumn(-1)),
+                    time));
+    int channel = value < 0 ? -1 : configuredChannel.orElseGet(() -> findChannelColumn(value));
+    if (configured.isPresent() && channel < 0) {
       throw new UnreadableTableException(
           sample.file(),
           "the columns of its measurements are not clear",
           "set both measurements.channel and measurements.value");
     }
     int unit =
-        stated
+        configured
             .flatMap(Template.Measurements::unit)
             .map(sample::indexOfColumn)
-            .orElseGet(() -> channel < 0 ? -1 : unit(channel, value));
-    List<Integer> person = person(channel);
+            .orElseGet(() -> channel < 0 ? -1 : findUnitColumn(channel, value));
+    List<Integer> person = findPersonColumns(channel);
     List<Integer> key =
         template
             .duplicates()
             .map(it -> it.key().stream().map(sample::indexOfColumn).toList())
-            .orElseGet(() -> devices())
+            .orElseGet(() -> findDeviceColumns())
             .stream()
             .filter(i -> !person.contains(i) && !time.columns().contains(i) && i != channel)
             .toList();
@@ -106,8 +109,10 @@ record ColumnRoles(Sample sample, Template template) {
             channel,
             channel < 0 ? -1 : value,
             unit);
-    boolean known = !person.isEmpty() || !template.person().isEmpty();
-    return known && !header.wide() && template.duplicates().isEmpty() ? withKey(header) : header;
+    boolean hasPerson = !person.isEmpty() || !template.person().isEmpty();
+    return hasPerson && !header.isWide() && template.duplicates().isEmpty()
+        ? withKey(header)
+        : header;
   }
 
   /// Adds a key column, if there is one: a column that distinguishes rows with the same time,
@@ -116,25 +121,25 @@ record ColumnRoles(Sample sample, Template template) {
   private Header withKey(Header header) {
     return header.unassignedColumns().stream()
         .filter(i ->
-            sample.distinct(i) <= MAX_KEYS
+            sample.distinctCount(i) <= MAX_KEYS
                 && !isIdentifier(sample.heading(i))
-                && sample.separates(header, i))
-        .min(Comparator.comparingLong(sample::distinct))
+                && sample.distinguishesSimultaneousRows(header, i))
+        .min(Comparator.comparingLong(sample::distinctCount))
         .map(header::withKey)
         .orElse(header);
   }
 
   /// Whether the column that identifies persons is known, as opposed to guessed.
-  boolean knowsPersons(Header header) {
+  boolean isPersonColumnCertain(Header header) {
     return !template.person().isEmpty()
         || header.person().stream()
             .anyMatch(i ->
-                sample.distinct(i) > 1
+                sample.distinctCount(i) > 1
                     || sample.heading(i).matches(PERSON)
                     || sample.heading(i).matches(ID_OF_PERSON));
   }
 
-  private boolean hasColumnOfSign() {
+  private boolean hasVitalSignColumn() {
     return sample.headings().stream()
         .anyMatch(heading -> template.column(heading.name()).filter(Column::numeric).isPresent());
   }
@@ -147,17 +152,20 @@ record ColumnRoles(Sample sample, Template template) {
     if (channel < 0) {
       return -1;
     }
-    Map<String, Optional<Column>> signs = new HashMap<>();
-    List<Optional<Column>> named =
-        sample.cells(channel).map(cell -> signs.computeIfAbsent(cell, template::column)).toList();
-    long bestCount = named.stream().flatMap(Optional::stream).count() / 2 + 1;
+    Map<String, Optional<Column>> vitalSignByName = new HashMap<>();
+    List<Optional<Column>> vitalSignByRow =
+        sample
+            .cells(channel)
+            .map(cell -> vitalSignByName.computeIfAbsent(cell, template::column))
+            .toList();
+    long bestCount = vitalSignByRow.stream().flatMap(Optional::stream).count() / 2 + 1;
     int best = -1;
     for (int column = 0; column < sample.headings().size(); column++) {
       double[] numbers = sample.numbers(column);
       long typicalCount =
           IntStream.range(0, numbers.length)
               .filter(i ->
-                  named
+                  vitalSignByRow
                       .get(i)
                       .filter(sign -> VitalSignResolver.isTypical(sign, numbers[i]))
                       .isPresent())
@@ -176,16 +184,17 @@ record ColumnRoles(Sample sample, Template template) {
 
   /// Finds the unit column by its name, or else as the column of units nearest to the value column,
   /// preferring one to its right.
-  private int unit(int channel, int value) {
+  private int findUnitColumn(int channel, int value) {
     return firstColumnNamed(UNIT) >= 0
         ? firstColumnNamed(UNIT)
         : sample
             .columns()
             .filter(i ->
                 i != value
-                    && sample.mostly(
+                    && sample.mostCellsMatch(
                         i,
-                        cell -> !ColumnProfile.isMeasured(cell) && Units.known(cell).isPresent()))
+                        cell ->
+                            !ColumnProfile.isMeasured(cell) && Units.canonical(cell).isPresent()))
             .filter(i -> hasUnitsOf(channel, i))
             .boxed()
             .min(Comparator.comparingInt(i -> i > value ? i - value : 2 * (value - i) + 1))
@@ -206,8 +215,8 @@ record ColumnRoles(Sample sample, Template template) {
                     .flatMap(Column::unit)
                     .filter(unit -> !unit.startsWith("°"))
                     .map(unit ->
-                        Units.key(unit).equals(Units.key(item.unit()))
-                            || Units.key(item.unit()).matches("kpa|hz|"))
+                        Units.comparisonKey(unit).equals(Units.comparisonKey(item.unit()))
+                            || Units.comparisonKey(item.unit()).matches("kpa|hz|"))
                     .stream())
             .toList();
     return !sample.heading(column).matches(PERSON) && (fitting.isEmpty() || fitting.contains(true));
@@ -217,33 +226,35 @@ record ColumnRoles(Sample sample, Template template) {
   /// such as `parameter`. Returns -1 if there is none.
   ///
   /// @param value the index of the value column, or -1 if that is not known yet
-  private int channel(int value) {
+  private int findChannelColumn(int value) {
     // An ID that is unique to each row does not name a measurement, so prefer a column whose values
     // repeat.
-    List<Integer> named =
+    List<Integer> candidatesByName =
         value >= 0 && sample.heading(value).matches(VALUE)
             ? nonEmptyColumnsNamed(CHANNEL)
             : List.of();
     int best =
         Stream.concat(
-                named.stream().filter(i -> sample.distinct(i) < sample.rows().size()),
-                named.stream())
+                candidatesByName.stream()
+                    .filter(i -> sample.distinctCount(i) < sample.rows().size()),
+                candidatesByName.stream())
             .findFirst()
             .orElse(-1);
-    long bestCount = best < 0 ? 0 : countSignNames(best);
+    long bestCount = best < 0 ? 0 : countVitalSignNames(best);
     for (int i = 0; i < sample.headings().size(); i++) {
-      long signs = i == value || sample.heading(i).matches(UNIT) ? 0 : countSignNames(i);
-      if (signs > bestCount
+      long vitalSignCount =
+          i == value || sample.heading(i).matches(UNIT) ? 0 : countVitalSignNames(i);
+      if (vitalSignCount > bestCount
           && sample.cells(i).filter(String::isEmpty).count() * 2 < sample.rows().size()) {
         best = i;
-        bestCount = signs;
+        bestCount = vitalSignCount;
       }
     }
     return best;
   }
 
-  private long countSignNames(int column) {
-    return sample.mostly(column, TableStart::isValue)
+  private long countVitalSignNames(int column) {
+    return sample.mostCellsMatch(column, TableStart::isValue)
         ? 0
         : sample
             .cells(column)
@@ -254,20 +265,20 @@ record ColumnRoles(Sample sample, Template template) {
             .count();
   }
 
-  private List<Integer> person(int channel) {
+  private List<Integer> findPersonColumns(int channel) {
     if (!template.person().isEmpty()) {
       return template.person().stream()
           .filter(name -> !name.equals(Template.NONE))
           .map(sample::indexOfColumn)
           .toList();
     }
-    List<Integer> devices = devices();
+    List<Integer> devices = findDeviceColumns();
     List<Integer> repeating =
-        sample.named(MAYBE_PERSON).stream()
+        sample.columnsNamed(MAYBE_PERSON).stream()
             .filter(i ->
                 i != channel
                     && sample.repeats(i)
-                    && (devices.isEmpty() || !sample.heading(i).is("room")))
+                    && (devices.isEmpty() || !sample.heading(i).hasName("room")))
             .toList();
     List<Integer> ids = nonEmptyColumnsNamed(ID_OF_PERSON);
     return Stream.of(nonEmptyColumnsNamed(PERSON), repeating.containsAll(ids) ? repeating : ids)
@@ -279,19 +290,19 @@ record ColumnRoles(Sample sample, Template template) {
   /// Returns the columns that identify a device. Columns of long text are excluded: in a phone's
   /// export, the device column holds a description whose details change from row to row, so it
   /// can't serve as an ID.
-  private List<Integer> devices() {
+  private List<Integer> findDeviceColumns() {
     return nonEmptyColumnsNamed(DEVICE).stream()
-        .filter(i -> sample.mostly(i, cell -> cell.length() <= LONGEST_LABEL))
+        .filter(i -> sample.mostCellsMatch(i, cell -> cell.length() <= LONGEST_LABEL))
         .toList();
   }
 
   private List<Integer> nonEmptyColumnsNamed(Pattern names) {
-    return sample.named(names).stream()
+    return sample.columnsNamed(names).stream()
         .filter(i -> !sample.cells(i).allMatch(String::isEmpty))
         .toList();
   }
 
   private int firstColumnNamed(Pattern names) {
-    return sample.named(names).stream().findFirst().orElse(-1);
+    return sample.columnsNamed(names).stream().findFirst().orElse(-1);
   }
 }

@@ -46,7 +46,7 @@ public record Field(String source, Column column, Use use, Scale scale, boolean 
     /// A row counter. It is ignored when checking whether two rows are duplicates.
     ROW_NUMBER;
 
-    public boolean intervals() {
+    public boolean isRrIntervals() {
       return this == MILLISECOND_INTERVALS || this == SECOND_INTERVALS;
     }
   }
@@ -69,8 +69,9 @@ public record Field(String source, Column column, Use use, Scale scale, boolean 
         false);
   }
 
-  Field named(String name) {
-    return new Field(source, column.as(name, column.unit(), limit -> limit), use, scale, listed);
+  Field withName(String name) {
+    return new Field(
+        source, column.withNameAndUnit(name, column.unit(), limit -> limit), use, scale, listed);
   }
 
   Field usedAs(Use other) {

@@ -27,7 +27,7 @@ public record Fields(
     return all.get(field).column();
   }
 
-  public int[] where(Predicate<Field> test) {
+  public int[] indexesWhere(Predicate<Field> test) {
     return IntStream.range(0, all.size()).filter(i -> test.test(all.get(i))).toArray();
   }
 
@@ -58,16 +58,16 @@ public record Fields(
     private int merge(Field field, ColumnProfile profile) {
       List<Integer> sameName =
           itemsByName.computeIfAbsent(
-              Column.fold(field.listed() ? field.column().name() : field.source()),
+              Column.normalizeName(field.listed() ? field.column().name() : field.source()),
               _ -> new ArrayList<>());
       for (int index : sameName) {
-        Field known = all.get(index);
+        Field existing = all.get(index);
         if (!profile.hasNumbers()
-            || (known.scale().equals(field.scale())
+            || (existing.scale().equals(field.scale())
                 && (unit(field).isEmpty()
-                    || unit(known).isEmpty()
-                    || unit(known).equals(unit(field))))) {
-          all.set(index, unit(known).isEmpty() && profile.hasNumbers() ? field : known);
+                    || unit(existing).isEmpty()
+                    || unit(existing).equals(unit(field))))) {
+          all.set(index, unit(existing).isEmpty() && profile.hasNumbers() ? field : existing);
           return index;
         }
       }
@@ -76,7 +76,7 @@ public record Fields(
     }
 
     private static String unit(Field field) {
-      return field.column().unit().map(Units::key).orElse("");
+      return field.column().unit().map(Units::comparisonKey).orElse("");
     }
 
     /// Builds the fields and makes their names unique. If several fields represent the same vital
@@ -90,10 +90,10 @@ public record Fields(
       for (int index : IntStream.range(0, all.size()).boxed().sorted(order).toList()) {
         Field field = all.get(index);
         String name = field.column().name();
-        String existingUnit = unitsByName.get(Column.fold(name));
+        String existingUnit = unitsByName.get(Column.normalizeName(name));
         if (existingUnit != null
             && !field.listed()
-            && !unitsByName.containsKey(Column.fold(field.source()))) {
+            && !unitsByName.containsKey(Column.normalizeName(field.source()))) {
           name = field.source();
         } else if (existingUnit != null
             && !unit(field).isEmpty()
@@ -102,11 +102,11 @@ public record Fields(
         }
         String uniqueName = name;
         for (int i = 2;
-            unitsByName.putIfAbsent(Column.fold(uniqueName), unit(field)) != null;
+            unitsByName.putIfAbsent(Column.normalizeName(uniqueName), unit(field)) != null;
             i++) {
           uniqueName = name + " #" + i;
         }
-        all.set(index, field.named(uniqueName));
+        all.set(index, field.withName(uniqueName));
       }
       return new Fields(List.copyOf(all), ofColumns, ofItems);
     }

@@ -24,7 +24,7 @@ public record Header(
   public record Item(String name, String unit) {}
 
   /// Whether the table is in wide format, with one column for each vital sign.
-  public boolean wide() {
+  public boolean isWide() {
     return channel < 0;
   }
 
@@ -54,7 +54,7 @@ public record Header(
   }
 
   /// Returns the cells that identify a row's time series: its person, key and channel.
-  List<String> series(List<String> cells) {
+  List<String> seriesKey(List<String> cells) {
     return Stream.of(person, key, List.of(channel))
         .flatMap(List::stream)
         .filter(i -> i >= 0)

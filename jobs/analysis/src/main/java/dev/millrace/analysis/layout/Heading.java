@@ -18,7 +18,8 @@ record Heading(String written, String name, Optional<String> unit) {
   /// percent sign (`SpO2%`) or starts with a capital letter (`pulseBpm`).
   private static final Pattern LAST_WORD =
       Pattern.compile("(.+)(?:[_ /.-]|(?=%)|(?<=\\p{Ll})(?=\\p{Lu}))([^_ /.-]+)");
-  private static final Pattern SAYS_NOTHING =
+
+  private static final Pattern GENERIC_NAME =
       Pattern.compile(
           "(?:raw)?(?:values?|val|wert|data|signal|sig|voltage|volts?|amplitude|[muμ]v|adc|y|a|ch|channel|col|column|unnamed)?\\d*");
 
@@ -34,7 +35,7 @@ record Heading(String written, String name, Optional<String> unit) {
   /// Takes a well-known unit from the end of the name, as in `HR_bpm`, if there is one.
   Heading withUnitFromName() {
     Matcher match = LAST_WORD.matcher(name);
-    return unit.isEmpty() && match.matches() && Units.known(match.group(2)).isPresent()
+    return unit.isEmpty() && match.matches() && Units.canonical(match.group(2)).isPresent()
         ? new Heading(written, match.group(1), Optional.of(match.group(2)))
         : this;
   }
@@ -49,24 +50,25 @@ record Heading(String written, String name, Optional<String> unit) {
   /// units `min` and `s` are kept as words, because `min`, for example, may mean a minimum.
   NameWords words() {
     return NameWords.of(
-        unit.flatMap(Units::known).filter(known -> !known.matches("min|s")).isPresent()
+        unit.flatMap(Units::canonical).filter(known -> !known.matches("min|s")).isPresent()
             ? name
             : written);
   }
 
-  boolean is(String other) {
-    String folded = Column.fold(other);
-    return folded.equals(Column.fold(name)) || folded.equals(Column.fold(written));
+  boolean hasName(String other) {
+    String folded = Column.normalizeName(other);
+    return folded.equals(Column.normalizeName(name))
+        || folded.equals(Column.normalizeName(written));
   }
 
-  /// Whether the name matches a pattern, after it has been normalized by `Column.fold`.
+  /// Whether the name matches a pattern, after it has been normalized by `Column.normalizeName`.
   boolean matches(Pattern names) {
-    return names.matcher(Column.fold(name)).matches();
+    return names.matcher(Column.normalizeName(name)).matches();
   }
 
   /// Whether the name is generic, such as `value` or `ch1`, and so does not identify the
   /// measurement.
   boolean hasGenericName() {
-    return withUnitFromName().matches(SAYS_NOTHING);
+    return withUnitFromName().matches(GENERIC_NAME);
   }
 }

@@ -37,7 +37,7 @@ public final class Layout {
   /// Above this sampling rate, the analysis windows of a waveform would not fit in memory.
   private static final double FASTEST_WINDOWS_HERTZ = 1500;
 
-  private static final int MAX_NAMED = 12;
+  private static final int MAX_COLUMNS_IN_WARNING = 12;
 
   /// How far to keep reading a table while its layout is still undetermined.
   public enum Depth {
@@ -61,11 +61,11 @@ public final class Layout {
   /// column.
   private final Map<Integer, Integer> constantLabels = new HashMap<>();
 
-  private Layout(TableScan scan, Runnable check) throws IOException {
+  private Layout(TableScan scan, Runnable checkCancelled) throws IOException {
     this.scan = scan;
     scan.scanner().decimal().question().ifPresent(questions::add);
     this.columnCandidates =
-        new ColumnRoles(scan.sample(), template()).knowsPersons(header())
+        new ColumnRoles(scan.sample(), template()).isPersonColumnCertain(header())
             ? Optional.empty()
             : Optional.of(new PersonColumnCandidates(scan.sample(), template(), header()));
     this.timing = detectPersonsAndTiming();
@@ -73,11 +73,11 @@ public final class Layout {
         decideFields(
             timing.isEmpty()
                 ? Map.of()
-                : new BeatSourceColumns(scan, timing.get(), warnings::add).find(check));
+                : new BeatSourceColumns(scan, timing.get(), warnings::add).find(checkCancelled));
     this.beatTimes =
         timing.isPresent()
             && new BeatSourceColumns(scan, timing.get(), warnings::add).rowsAreBeats();
-    warnOfUnused();
+    addDataWarnings();
     for (int column :
         columnCandidates.map(PersonColumnCandidates::constantLabelColumns).orElse(List.of())) {
       constantLabels.put(Objects.requireNonNull(fields.ofColumns().get(column)).getFirst(), column);
@@ -93,7 +93,7 @@ public final class Layout {
       Optional<Cells.Cell> earlier = before.find(field);
       if (earlier.isPresent()
           && after.find(field).filter(cell -> !cell.equals(earlier.get())).isPresent()) {
-        throw columnCandidates.orElseThrow().ask(List.of(column));
+        throw columnCandidates.orElseThrow().newPersonQuestion(List.of(column));
       }
     });
   }
@@ -102,31 +102,39 @@ public final class Layout {
   /// undetermined.
   ///
   /// @param written opens the rows as they are written in the file
-  /// @param check throws when the work is cancelled
+  /// @param checkCancelled throws when the work is cancelled
   public static Layout detect(
-      String file, Rows.Opener written, Template template, Depth depth, Runnable check)
+      String file, Rows.Opener written, Template template, Depth depth, Runnable checkCancelled)
       throws IOException {
     var hints = new MonitorHints(template);
-    Rows.Opener rows = Flowsheet.transposeIfFlowsheet(written, hints, check);
+    Rows.Opener rows = Flowsheet.transposeIfFlowsheet(written, hints, checkCancelled);
     TableStart start =
-        TableStart.of(file, rows, hints, check).orAfterSettings(file, rows, hints, check);
+        TableStart.of(file, rows, hints, checkCancelled)
+            .orAfterSettings(file, rows, hints, checkCancelled);
     Title title = Title.of(start);
     Table table = Table.of(file, rows, start.withLongerTitle(title.rows()), hints);
     try {
-      return new Layout(TableScan.of(table, title, template, depth, check), check);
+      return new Layout(
+          TableScan.of(table, title, template, depth, checkCancelled), checkCancelled);
     } catch (Table.MoreColumns _) {
       return new Layout(
-          TableScan.of(table.withAllColumns(check), title, template, depth, check), check);
+          TableScan.of(
+              table.withAllColumns(checkCancelled), title, template, depth, checkCancelled),
+          checkCancelled);
     }
   }
 
   /// Detects the layout again, using the columns of every header in the file. Call this after
   /// reading threw [Table.MoreColumns] because a later header added columns.
-  public Layout withAllColumns(Runnable check) throws IOException {
+  public Layout withAllColumns(Runnable checkCancelled) throws IOException {
     return new Layout(
         TableScan.of(
-            table().withAllColumns(check), scan.title(), template(), Depth.COMPLETE, check),
-        check);
+            table().withAllColumns(checkCancelled),
+            scan.title(),
+            template(),
+            Depth.COMPLETE,
+            checkCancelled),
+        checkCancelled);
   }
 
   /// Determines the persons and then the timing. The persons come first, because times are
@@ -141,16 +149,17 @@ public final class Layout {
     }
   }
 
-  private Fields decideFields(Map<Integer, Field.Use> heart) {
+  private Fields decideFields(Map<Integer, Field.Use> beatSourceUses) {
     var signResolver = new VitalSignResolver(template(), warnings::add);
     var builder = new Fields.Builder();
     Sample sample = scan.sample();
-    boolean waves = heart.containsValue(Field.Use.LEAD) || rate() > FASTEST_WINDOWS_HERTZ;
+    boolean waves =
+        beatSourceUses.containsValue(Field.Use.LEAD) || samplingRateHertz() > FASTEST_WINDOWS_HERTZ;
     for (int column : header().unassignedColumns()) {
       Heading heading = sample.heading(column);
       ColumnProfile profile = scan.scanner().column(column);
       List<Field> found;
-      if (!scan.measured().contains(column)) {
+      if (!scan.measurementColumns().contains(column)) {
         boolean isRowNumber =
             (ColumnRoles.isIdentifier(heading) || heading.hasGenericName())
                 && !sample.repeats(column);
@@ -160,12 +169,12 @@ public final class Layout {
                     heading,
                     Column.Type.TEXT,
                     isRowNumber ? Field.Use.ROW_NUMBER : Field.Use.VALUES));
-      } else if (heart.containsKey(column)) {
+      } else if (beatSourceUses.containsKey(column)) {
         Field field =
             template().findByNameOrAlias(heading.name()).isPresent()
                 ? signResolver.of(heading, profile, Optional.empty()).getFirst()
                 : Field.plain(heading, Column.Type.NUMBER, Field.Use.VALUES);
-        found = List.of(field.usedAs(heart.get(column)));
+        found = List.of(field.usedAs(beatSourceUses.get(column)));
       } else {
         found =
             (isWave(column) || scan.isHomonym(column)
@@ -183,7 +192,7 @@ public final class Layout {
     scan.scanner()
         .items()
         .forEach((item, profile) -> {
-          if (!Column.fold(item.name()).isEmpty()) {
+          if (!Column.normalizeName(item.name()).isEmpty()) {
             builder.addItem(
                 item,
                 signResolver.of(
@@ -201,15 +210,15 @@ public final class Layout {
     Heading heading = scan.sample().heading(column);
     NameWords words = NameWords.of(scan.bestName(column));
     ColumnProfile profile = scan.scanner().column(column);
-    return rate() > FASTEST_TREND_HERTZ
+    return samplingRateHertz() > FASTEST_TREND_HERTZ
         && words.has(NameWords.Term.BREATH, NameWords.Term.PULSE, NameWords.Term.HEART_RATE)
         && !words.has(NameWords.Term.RATE, NameWords.Term.BPM, NameWords.Term.SATURATION)
-        && !heading.unit().flatMap(Units::known).equals(Optional.of("/min"))
+        && !heading.unit().flatMap(Units::canonical).equals(Optional.of("/min"))
         && ((profile.changesFrequently() && scan.sample().cells(column).noneMatch(String::isEmpty))
-            || profile.mostly(value -> value < 3));
+            || profile.mostValuesMatch(value -> value < 3));
   }
 
-  private void warnOfUnused() {
+  private void addDataWarnings() {
     if (table().hasShortRows()) {
       warnings.add(
           Warning.other(
@@ -224,7 +233,7 @@ public final class Layout {
       warnings.add(
           Warning.other(
               "the times are uneven, so the samples count as evenly spaced at %s per second: if you know the rate, add --answer clock.column=none and clock.rate=NUMBER"
-                  .formatted(Math.round(rate()))));
+                  .formatted(Math.round(samplingRateHertz()))));
     }
     Set<String> unchecked = new LinkedHashSet<>();
     BiConsumer<List<Integer>, ColumnProfile> inspectField =
@@ -240,8 +249,8 @@ public final class Layout {
             } else if (!field.column().numeric()
                 && (profile.hasNumbers()
                     || profile.hasLists()
-                    || words.sign().isPresent()
-                    || words.namesIntervals())) {
+                    || words.vitalSign().isPresent()
+                    || words.mayMeanRrIntervals())) {
               warnings.add(
                   Warning.other(
                       field.source()
@@ -249,7 +258,7 @@ public final class Layout {
             }
           }
         };
-    scan.measured()
+    scan.measurementColumns()
         .forEach(column ->
             inspectField.accept(
                 Objects.requireNonNull(fields.ofColumns().get(column)),
@@ -265,11 +274,13 @@ public final class Layout {
               Warning.NO_RULES,
               "the template has no rules for %s%s, so no value is dropped there, and none counts for NEWS2: --answer columns.NAME=SIGN says which sign a column is%s"
                   .formatted(
-                      unchecked.stream().limit(MAX_NAMED).collect(Collectors.joining(", ")),
-                      unchecked.size() > MAX_NAMED
-                          ? " and " + (unchecked.size() - MAX_NAMED) + " more"
+                      unchecked.stream()
+                          .limit(MAX_COLUMNS_IN_WARNING)
+                          .collect(Collectors.joining(", ")),
+                      unchecked.size() > MAX_COLUMNS_IN_WARNING
+                          ? " and " + (unchecked.size() - MAX_COLUMNS_IN_WARNING) + " more"
                           : "",
-                      scan.numeric().stream().anyMatch(this::mayHaveIntervals)
+                      scan.numericColumns().stream().anyMatch(this::mayHaveIntervals)
                           ? ", and columns.NAME=beats that it has the intervals between heartbeats"
                           : ""),
               Map.of("columns", Integer.toString(unchecked.size()))));
@@ -282,7 +293,7 @@ public final class Layout {
     return field.use() == Field.Use.VALUES
         && !field.hasRules()
         && !scan.isNamedAsRrIntervals(column)
-        && rate() > 0.3
+        && samplingRateHertz() > 0.3
         && scan.intervalUnit(column).isPresent();
   }
 
@@ -294,13 +305,14 @@ public final class Layout {
     }
     for (Column column : template().columns()) {
       if (column.required().orElse(false)
-          && fields.where(field -> field.column().name().equals(column.name())).length == 0) {
+          && fields.indexesWhere(field -> field.column().name().equals(column.name())).length
+              == 0) {
         throw Sample.missingColumnError(scan.file(), column.name());
       }
     }
     if (!scan.sample().rows().isEmpty()
         && !beatTimes
-        && fields.where(field -> field.column().numeric()).length == 0) {
+        && fields.indexesWhere(field -> field.column().numeric()).length == 0) {
       throw new UnreadableTableException(
           scan.file(),
           "no column has numbers",
@@ -308,13 +320,13 @@ public final class Layout {
     }
   }
 
-  private double rate() {
-    return timing.isPresent() && header().wide() ? timing.get().sampling().perSecond() : 0;
+  private double samplingRateHertz() {
+    return timing.isPresent() && header().isWide() ? timing.get().sampling().perSecond() : 0;
   }
 
   /// Whether the sampling rate is high enough for waveforms, whose timestamps may be rounded.
   public boolean hasWaveformRate() {
-    return rate() >= EcgAnalysis.MIN_HERTZ;
+    return samplingRateHertz() >= EcgAnalysis.MIN_HERTZ;
   }
 
   /// Whether each row has only the time of a heartbeat, and perhaps its label.

@@ -21,7 +21,7 @@ record MonitorHints(Template template) implements HeaderHints {
     return template
         .clock()
         .flatMap(Template.Timing::column)
-        .map(heading::is)
+        .map(heading::hasName)
         .orElseGet(() ->
             TimeColumns.hasPlainName(heading)
                 || (heading.words().understood()
@@ -36,7 +36,7 @@ record MonitorHints(Template template) implements HeaderHints {
 
   @Override
   public boolean isUnit(String cell) {
-    return Units.known(cell).isPresent();
+    return Units.canonical(cell).isPresent();
   }
 
   /// Returns a normalized form of a column's name and unit, so that different spellings of the same
@@ -47,11 +47,11 @@ record MonitorHints(Template template) implements HeaderHints {
     Optional<Column> listed = template.findByNameOrAlias(heading.name());
     return (heading.matches(ANY_TIME)
             ? "time"
-            : Column.fold(listed.map(Column::name).orElse(heading.name())))
+            : Column.normalizeName(listed.map(Column::name).orElse(heading.name())))
         + heading
             .unit()
             .or(() -> listed.flatMap(Column::unit))
-            .map(unit -> " " + Units.key(unit))
+            .map(unit -> " " + Units.comparisonKey(unit))
             .orElse("");
   }
 }

@@ -37,7 +37,7 @@ public final class OtherFormats {
   /// Opens a file as a table. Throws `UnreadableTableException` if the file is in one of the
   /// unsupported formats.
   public static Rows.Opener openTable(Source file, Template template) throws IOException {
-    Optional<String> format = of(file);
+    Optional<String> format = detect(file);
     if (format.isPresent()) {
       throw new UnreadableTableException(
           file.name(),
@@ -48,13 +48,13 @@ public final class OtherFormats {
   }
 
   /// Whether a file name has the extension of one of the unsupported formats.
-  public static boolean hasEnding(String fileName) {
+  public static boolean hasUnsupportedExtension(String fileName) {
     return FORMATS.stream()
         .anyMatch(format -> fileName.matches("(?is).*\\.(?:" + format.endings() + ")"));
   }
 
   /// Identifies an unsupported format from a file's first bytes, and returns its name.
-  public static Optional<String> of(Source file) {
+  public static Optional<String> detect(Source file) {
     String head = new String(file.bytes(0, HEAD_BYTES), ISO_8859_1);
     // UTF-16 markup can be matched as ASCII once its zero bytes are removed.
     List<String> readings = List.of(head, head.replace("\0", ""));

@@ -55,16 +55,17 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
     List<Integer> possible =
         labelColumns()
             .filter(i ->
-                sample.distinct(i) > 1
-                    && sample.distinct(i) * 3 <= sample.rows().size() * 2L
+                sample.distinctCount(i) > 1
+                    && sample.distinctCount(i) * 3 <= sample.rows().size() * 2L
                     && !followsChannel(i))
             .filter(i ->
-                separates(i) || (!nameSuggestsNonPerson(i) && (looksLikeName(i) || jumpsWith(i))))
-            .sorted(Comparator.comparing(i -> !separates(i)))
+                distinguishesSimultaneousRows(i)
+                    || (!nameSuggestsNonPerson(i) && (looksLikeName(i) || jumpsWith(i))))
+            .sorted(Comparator.comparing(i -> !distinguishesSimultaneousRows(i)))
             .limit(MAX_CHOICES)
             .toList();
     if (!possible.isEmpty()) {
-      throw ask(possible);
+      throw newPersonQuestion(possible);
     }
   }
 
@@ -72,12 +73,12 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
   /// change later in the file.
   List<Integer> constantLabelColumns() {
     return labelColumns()
-        .filter(i -> sample.distinct(i) == 1 && !nameSuggestsNonPerson(i))
-        .filter(i -> header.wide() || sample.mostly(i, cell -> cell.matches(".*\\d.*")))
+        .filter(i -> sample.distinctCount(i) == 1 && !nameSuggestsNonPerson(i))
+        .filter(i -> header.isWide() || sample.mostCellsMatch(i, cell -> cell.matches(".*\\d.*")))
         .toList();
   }
 
-  AmbiguousFileException ask(List<Integer> columns) {
+  AmbiguousFileException newPersonQuestion(List<Integer> columns) {
     List<String> names = columns.stream().map(header.names()::get).toList();
     Stream<FormatQuestion.Choice> choices =
         names.stream()
@@ -108,7 +109,7 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
                     || PLAIN_WORD.matcher(cell).matches()
                     || DateText.isTime(cell));
     return header.unassignedColumns().stream()
-        .filter(i -> !isMeasurement(sample.heading(i)) && sample.mostly(i, isLabel))
+        .filter(i -> !isMeasurement(sample.heading(i)) && sample.mostCellsMatch(i, isLabel))
         .filter(i -> {
           Map<String, Boolean> seen = new HashMap<>();
           return sample.cells(i).filter(cell -> seen.computeIfAbsent(cell, isLabel::test)).count()
@@ -120,9 +121,9 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
   private boolean isMeasurement(Heading heading) {
     NameWords words = heading.words();
     return template.findByNameOrAlias(heading.name()).isPresent()
-        || heading.withUnitFromName().unit().flatMap(Units::known).isPresent()
-        || words.sign().isPresent()
-        || words.namesIntervals()
+        || heading.withUnitFromName().unit().flatMap(Units::canonical).isPresent()
+        || words.vitalSign().isPresent()
+        || words.mayMeanRrIntervals()
         || words.has(NameWords.Term.TIME, NameWords.Term.DATE)
         || LeadNames.isLead(heading.name());
   }
@@ -130,11 +131,11 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
   /// Whether a column distinguishes rows that share a time. Waveform samples with rounded
   /// timestamps do that too. To exclude them, a column that does not look like names may have at
   /// most three times as many distinct values as there are rows per timestamp.
-  private boolean separates(int column) {
+  private boolean distinguishesSimultaneousRows(int column) {
     return !header.time().columns().isEmpty()
-        && sample.separates(header, column)
+        && sample.distinguishesSimultaneousRows(header, column)
         && (looksLikeName(column)
-            || sample.distinct(column) * header.time().distinct(sample)
+            || sample.distinctCount(column) * header.time().distinctTimeCount(sample)
                 <= 3L * sample.rows().size());
   }
 
@@ -148,21 +149,21 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
   /// Whether a column's value is determined by the channel (the name of the row's measurement), as
   /// a measurement's code is.
   private boolean followsChannel(int column) {
-    return !header.wide()
+    return !header.isWide()
         && sample.rows().stream()
                 .map(row -> List.of(row.get(header.channel()), row.get(column)))
                 .distinct()
                 .count()
-            == sample.distinct(header.channel());
+            == sample.distinctCount(header.channel());
   }
 
   /// Whether a column looks like names or IDs. Waveform samples are long numbers too, but few of
   /// them recur.
   private boolean looksLikeName(int column) {
     return ID_NAME.matcher(sample.heading(column).name()).matches()
-        || !sample.mostly(column, Numbers::isNumber)
-        || (sample.mostly(column, LONG_NUMBER.asMatchPredicate())
-            && sample.distinct(column) <= Math.max(20, sample.rows().size() / 20));
+        || !sample.mostCellsMatch(column, Numbers::isNumber)
+        || (sample.mostCellsMatch(column, LONG_NUMBER.asMatchPredicate())
+            && sample.distinctCount(column) <= Math.max(20, sample.rows().size() / 20));
   }
 
   /// Whether the time or a vital sign jumps when this column changes. The rows of different persons
@@ -174,11 +175,11 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
         IntStream.range(1, cells.size())
             .filter(i -> !cells.get(i).equals(cells.get(i - 1)))
             .count();
-    if (header.wide() && changes >= sample.distinct(column) && changes * 4 < cells.size()) {
+    if (header.isWide() && changes >= sample.distinctCount(column) && changes * 4 < cells.size()) {
       return false;
     }
-    List<Integer> signs =
-        header.wide()
+    List<Integer> vitalSignColumns =
+        header.isWide()
             ? header.unassignedColumns().stream()
                 .filter(
                     i -> template.column(header.names().get(i)).filter(Column::numeric).isPresent())
@@ -187,7 +188,7 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
     double[] times =
         sample.rows().stream().mapToDouble(row -> roughTime(header.time().text(row))).toArray();
     return jumps(column, times)
-        || signs.stream().anyMatch(sign -> jumps(column, sample.numbers(sign)));
+        || vitalSignColumns.stream().anyMatch(sign -> jumps(column, sample.numbers(sign)));
   }
 
   /// Whether values change much more from one label to another than within one. The rows of the
@@ -202,13 +203,14 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
         continue;
       }
       List<String> row = sample.rows().get(i);
-      Integer before = lastOfSeries.put(header.series(row), i);
-      Integer ownBefore = lastOfLabel.put(List.of(header.series(row), row.get(column)), i);
-      if (before != null && !before.equals(ownBefore)) {
+      Integer before = lastOfSeries.put(header.seriesKey(row), i);
+      Integer previousWithSameLabel =
+          lastOfLabel.put(List.of(header.seriesKey(row), row.get(column)), i);
+      if (before != null && !before.equals(previousWithSameLabel)) {
         between.add(Math.abs(values[i] - values[before]));
       }
-      if (ownBefore != null) {
-        within.accept(Math.abs(values[i] - values[ownBefore]));
+      if (previousWithSameLabel != null) {
+        within.accept(Math.abs(values[i] - values[previousWithSameLabel]));
       }
     }
     double jump = JUMP_FACTOR * Math.max(1, within.getAverage());
@@ -222,7 +224,7 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
     DateText date = DateText.parse(text);
     if (date != null) {
       return Stream.of(TimeFormat.DAY_FIRST, TimeFormat.MONTH_FIRST)
-          .mapToLong(date::in)
+          .mapToLong(date::epochMicrosIn)
           .filter(micros -> micros != DateText.NONE)
           .mapToDouble(micros -> (double) micros)
           .findFirst()

@@ -73,7 +73,7 @@ public record Preview(
 
   private static Optional<String> failure(Layout layout, List<String> times) {
     try {
-      if (layout.questions().isEmpty() && layout.header().wide()) {
+      if (layout.questions().isEmpty() && layout.header().isWide()) {
         layout.requireAnalysable();
       }
     } catch (UnreadableTableException e) {
@@ -91,7 +91,7 @@ public record Preview(
     var parser = new TimeParser(timing.clock());
     var reader = new TimeReader(sample.file(), timing.clock());
     return sample.rows().stream()
-        .map(row -> reader.read(parser.parse(timing.columns().text(row)), header.series(row), 0))
+        .map(row -> reader.read(parser.parse(timing.columns().text(row)), header.seriesKey(row), 0))
         .filter(micros -> micros != DateText.NONE)
         .limit(ROWS)
         .map(micros -> reader.writer().write(micros) + (reader.writer().hasCalendar() ? "" : " s"))

@@ -49,7 +49,7 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
     return headings.get(column);
   }
 
-  List<Integer> named(Pattern names) {
+  List<Integer> columnsNamed(Pattern names) {
     return columns().filter(i -> heading(i).matches(names)).boxed().toList();
   }
 
@@ -57,7 +57,7 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
   int indexOfColumn(String name) {
     return IntStream.concat(
             columns().filter(i -> heading(i).written().equals(name)),
-            columns().filter(i -> heading(i).is(name)))
+            columns().filter(i -> heading(i).hasName(name)))
         .findFirst()
         .orElseThrow(() -> missingColumnError(file, name));
   }
@@ -71,12 +71,12 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
     return rows.stream().map(row -> row.get(column));
   }
 
-  long distinct(int column) {
+  long distinctCount(int column) {
     return cells(column).distinct().count();
   }
 
   /// Whether more than half of the first 50 non-empty cells of a column pass a test.
-  boolean mostly(int column, Predicate<String> test) {
+  boolean mostCellsMatch(int column, Predicate<String> test) {
     List<String> first = cells(column).filter(cell -> !cell.isEmpty()).limit(FIRST_CELLS).toList();
     return first.stream().filter(test).count() * 2 > first.size();
   }
@@ -84,21 +84,21 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
   /// Whether a column looks like a repeating label: no cell is empty, and each value occurs at
   /// least twice on average.
   boolean repeats(int column) {
-    return distinct(column) * 2 <= rows.size() && cells(column).noneMatch(String::isEmpty);
+    return distinctCount(column) * 2 <= rows.size() && cells(column).noneMatch(String::isEmpty);
   }
 
   /// Whether this column tells apart rows that have the same time and series (person, key and
   /// channel). Without the column, the distinct combinations of time and series must number at most
   /// 80% of the distinct rows. With it, they must number at least 95%.
-  boolean separates(Header header, int column) {
-    long different = rows.stream().distinct().count();
-    return keys(header, _ -> "") * 10 <= different * 8
-        && keys(header, row -> row.get(column)) * 20 >= different * 19;
+  boolean distinguishesSimultaneousRows(Header header, int column) {
+    long distinctRows = rows.stream().distinct().count();
+    return countDistinctKeys(header, _ -> "") * 10 <= distinctRows * 8
+        && countDistinctKeys(header, row -> row.get(column)) * 20 >= distinctRows * 19;
   }
 
-  private long keys(Header header, Function<List<String>, String> label) {
+  private long countDistinctKeys(Header header, Function<List<String>, String> label) {
     return rows.stream()
-        .map(row -> List.of(header.time().text(row), header.series(row), label.apply(row)))
+        .map(row -> List.of(header.time().text(row), header.seriesKey(row), label.apply(row)))
         .distinct()
         .count();
   }

@@ -17,9 +17,9 @@ import java.util.regex.Pattern;
 /// Everything that was read from a table in order to decide what its columns mean: the title, a
 /// sample of rows, the header and the column profiles.
 ///
-/// @param measured the columns that hold measurements, if the table is *wide* (it has one column
-///   per vital sign). These are the columns that have no role such as time or person, and are not
-///   IDs or additional times
+/// @param measurementColumns the columns that hold measurements, if the table is *wide* (it has one
+///   column per vital sign). These are the columns that have no role such as time or person, and
+///   are not IDs or additional times
 record TableScan(
     Table table,
     Template template,
@@ -27,7 +27,7 @@ record TableScan(
     Sample sample,
     Header header,
     TableScanner scanner,
-    List<Integer> measured) {
+    List<Integer> measurementColumns) {
   private static final int MAX_COLUMNS_WITH_HINT = 20;
   private static final int MIN_LINES = 2000;
   private static final Map<String, Pattern> HOMONYMS =
@@ -50,8 +50,8 @@ record TableScan(
         scanner,
         unassignedColumns.stream()
             .filter(i ->
-                header.wide()
-                    && !TimeColumns.countsItsUnit(sample, i)
+                header.isWide()
+                    && !TimeColumns.countsElapsedTime(sample, i)
                     && (unassignedColumns.size() == 1
                         || template
                             .findByNameOrAlias(header.names().get(i))
@@ -80,16 +80,16 @@ record TableScan(
   /// Returns the file's name as a hint for a column, if that column is the only numeric one and has
   /// an uninformative name.
   Optional<String> fileNameHint(int column) {
-    return measured.size() < MAX_COLUMNS_WITH_HINT
+    return measurementColumns.size() < MAX_COLUMNS_WITH_HINT
             && sample.heading(column).hasGenericName()
-            && numeric().equals(List.of(column))
+            && numericColumns().equals(List.of(column))
         ? Optional.of(file().replaceFirst("(?:\\.\\w{2,4}){1,2}$", ""))
         : Optional.empty();
   }
 
   /// The measured columns that have numbers.
-  List<Integer> numeric() {
-    return measured.stream().filter(i -> scanner.column(i).hasNumbers()).toList();
+  List<Integer> numericColumns() {
+    return measurementColumns.stream().filter(i -> scanner.column(i).hasNumbers()).toList();
   }
 
   /// Returns the column's name, or the file name if that is more informative.
@@ -100,15 +100,15 @@ record TableScan(
   /// Whether neighbouring columns show that an abbreviation does not mean the vital sign that it
   /// usually does. `HF` next to `LF` is a frequency band, and `PR` next to `QRS` is a duration.
   boolean isHomonym(int column) {
-    Pattern neighbour = HOMONYMS.get(Column.fold(sample.heading(column).written()));
-    return neighbour != null && !sample.named(neighbour).isEmpty();
+    Pattern neighbour = HOMONYMS.get(Column.normalizeName(sample.heading(column).written()));
+    return neighbour != null && !sample.columnsNamed(neighbour).isEmpty();
   }
 
   /// Returns the time unit of a column if its values could be RR intervals (the times between
   /// heartbeats).
   Optional<TimeFormat> intervalUnit(int column) {
     ColumnProfile profile = scanner.column(column);
-    Optional<String> unit = sample.heading(column).unit().flatMap(Units::known);
+    Optional<String> unit = sample.heading(column).unit().flatMap(Units::canonical);
     if (unit.isPresent() && unit.flatMap(Units::ofTime).isEmpty()) {
       return Optional.empty();
     }
@@ -119,14 +119,14 @@ record TableScan(
   }
 
   /// Returns the columns that could contain RR intervals, starting with those whose names say so.
-  List<Integer> intervals() {
-    return numeric().stream()
+  List<Integer> rrIntervalCandidates() {
+    return numericColumns().stream()
         .filter(i ->
             intervalUnit(i).isPresent()
                 && (isNamedAsRrIntervals(i)
                     || (sample.heading(i).hasGenericName()
                         && scanner.column(i).values().distinct().count() > 1)
-                    || measured.size() == 1))
+                    || measurementColumns.size() == 1))
         .sorted(Comparator.comparing(i -> !isNamedAsRrIntervals(i)))
         .toList();
   }
@@ -143,6 +143,6 @@ record TableScan(
     // In a file name, any one matching word is enough.
     return fileNameHint(column)
         .map(name -> NameWords.of(name).has(NameWords.Term.RR, NameWords.Term.BEAT_INTERVAL))
-        .orElseGet(() -> heading.words().namesIntervals());
+        .orElseGet(() -> heading.words().mayMeanRrIntervals());
   }
 }

@@ -43,7 +43,7 @@ final class TableScanner {
     try (Table.Cursor cursor = table.open(checkCancelled)) {
       for (Table.Row row; (row = cursor.next()) != null; ) {
         boolean pastRequiredRows = row.line().number() > lastRequiredLine;
-        if (pastRequiredRows && settled(depth)) {
+        if (pastRequiredRows && canStopReading(depth)) {
           return;
         }
         if (row.isData()) {
@@ -59,21 +59,21 @@ final class TableScanner {
 
   /// Whether reading can stop. A table with one row per measurement may introduce a new item in any
   /// row, so at depth `COMPLETE` it is read to the end.
-  private boolean settled(Layout.Depth depth) {
+  private boolean canStopReading(Layout.Depth depth) {
     return decimal.settled()
-        && (timeFormatGiven || clock.settled())
+        && (timeFormatGiven || clock.hasSeenEnoughRows())
         && (depth == Layout.Depth.QUESTIONS
-            || (header.wide()
+            || (header.isWide()
                 && columns.values().stream().noneMatch(ColumnProfile::isUndetermined)));
   }
 
   private void add(long line, List<String> cells, boolean pastRequiredRows) {
-    if (!pastRequiredRows || !(timeFormatGiven || clock.settled())) {
+    if (!pastRequiredRows || !(timeFormatGiven || clock.hasSeenEnoughRows())) {
       String time = header.time().text(cells);
       clock.add(line, time);
       Quantity.of(time).ifPresent(number -> decimal.addNumber(line, number.number()));
     }
-    if (header.wide()) {
+    if (header.isWide()) {
       columns.forEach((column, profile) -> add(line, cells.get(column), profile));
       return;
     }

@@ -58,7 +58,7 @@ public record TemplateProposal(
                 dialect.encoding(),
                 dialect.sheet())),
         Optional.of(clock(layout)),
-        header.wide()
+        header.isWide()
             ? Optional.empty()
             : Optional.of(
                 new Template.Measurements(
@@ -68,7 +68,7 @@ public record TemplateProposal(
         header.person().isEmpty()
             ? given.person()
             : header.person().stream().map(names::get).toList(),
-        header.wide() ? columns(layout.fields().all()) : given.columns(),
+        header.isWide() ? columns(layout.fields().all()) : given.columns(),
         given.missing(),
         given
             .duplicates()

@@ -29,7 +29,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
       Pattern.compile(
           "(?:elapsed|chart|local|utc|event|date(?:and)?)?time(?:stamp)?(?:utc|local|ms|s|sec|seconds|min)?"
               + "|t|ts|elapsed|epoch|(?:milli)?seconds?|millis|m?secs?|ms|minutes?|hours?|(?:uhr)?zeit(?:stempel)?|(?:recorded|measured)at");
-  private static final List<Pattern> PARTS =
+  private static final List<Pattern> COMPONENT_NAMES =
       Stream.of(
               "year|jahr",
               "month|monat",
@@ -51,7 +51,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   /// up rather than joined: day 2, hour 5 gives `53`, in the unit of the last column.
   private static final String DAYS = "d";
 
-  private static final int HOUR = 3;
+  private static final int HOUR_COMPONENT_INDEX = 3;
   private static final int MIN_RISING_ROWS = 5;
 
   static TimeColumns of(int column) {
@@ -110,14 +110,14 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
             sample
                 .columns()
                 .filter(i ->
-                    sample.mostly(
+                    sample.mostCellsMatch(
                         i,
                         cell ->
                             DateText.parse(cell + " 0:00") != null || cell.endsWith(" 00:00:00")))
                 .filter(i ->
                     !sample.heading(i).words().has(NameWords.Term.OTHER)
                         && (sample.heading(i).words().has(NameWords.Term.DATE)
-                            || !sample.mostly(i, Numbers::isNumber)))
+                            || !sample.mostCellsMatch(i, Numbers::isNumber)))
                 .findFirst()
                 .orElse(-1));
     IntFunction<TimeColumns> withDate =
@@ -136,23 +136,24 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
           TimeColumns time = withDate.apply(i);
           // If digits such as `0800` combine with the date column into a full time, prefer that to
           // the date alone.
-          boolean joined =
-              time.columns().size() > 1 && !sample.mostly(i, cell -> DateText.timeOfDay(cell) >= 0);
-          scores.put(time, score(sample, i) + (joined ? 3 : 0));
+          boolean digitsJoinedToDate =
+              time.columns().size() > 1
+                  && !sample.mostCellsMatch(i, cell -> DateText.timeOfDay(cell) >= 0);
+          scores.put(time, score(sample, i) + (digitsJoinedToDate ? 3 : 0));
         });
-    inParts(sample, date)
+    findSplitTime(sample, date)
         .ifPresent(parts ->
             scores.put(
                 parts, parts.columns().size() > 2 || !parts.suffixes().contains(DAYS) ? 10 : 7));
     long maxDistinctTimes =
-        scores.keySet().stream().mapToLong(time -> time.distinct(sample)).max().orElse(0);
+        scores.keySet().stream().mapToLong(time -> time.distinctTimeCount(sample)).max().orElse(0);
     // Prefer a candidate that tells the rows apart over a coarser one, unless the coarser one
     // includes the date.
     scores.replaceAll((time, score) ->
         score
-            + (time.distinct(sample) * 2 > maxDistinctTimes
+            + (time.distinctTimeCount(sample) * 2 > maxDistinctTimes
                 ? 6
-                : time.distinct(sample) > 1 ? 0 : -3));
+                : time.distinctTimeCount(sample) > 1 ? 0 : -3));
     return scores.entrySet().stream()
         .max(Map.Entry.comparingByValue())
         .map(Map.Entry::getKey)
@@ -173,19 +174,19 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   /// Whether a column holds times of day. A ward chart may write 8 o'clock as `0800`. A count of
   /// seconds can be told apart, because it soon reaches a number that is not a valid time.
   private static boolean hasTimesOfDay(Sample sample, int column) {
-    return sample.mostly(
+    return sample.mostCellsMatch(
             column, cell -> DateText.timeOfDay(cell) >= 0 || WITH_POINTS.matcher(cell).matches())
         || (sample.heading(column).withUnitFromName().unit().flatMap(Units::ofTime).isEmpty()
             && sample
                 .cells(column)
                 .filter(Numbers::isNumber)
                 .allMatch(WITHOUT_COLONS.asMatchPredicate())
-            && sample.mostly(column, Numbers::isNumber));
+            && sample.mostCellsMatch(column, Numbers::isNumber));
   }
 
   /// Whether a column with a name such as `hr` or `min` counts elapsed hours or minutes: its values
   /// rise from about 0, which those of a heart rate or a minimum would not.
-  static boolean countsItsUnit(Sample sample, int column) {
+  static boolean countsElapsedTime(Sample sample, int column) {
     return sample.heading(column).matches(SHORT_UNIT)
         && sample.shareOfSteps(column, step -> step > 0) > 0.8
         && sample.rows().size() >= MIN_RISING_ROWS
@@ -197,11 +198,11 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   private static boolean countsFromEpoch(Sample sample, int column) {
     return (sample.heading(column).hasGenericName()
             || !ColumnRoles.isIdentifier(sample.heading(column)))
-        && sample.mostly(column, cell -> cell.matches("1\\d{9}(?:\\d{3})?(?:\\.\\d+)?"))
+        && sample.mostCellsMatch(column, cell -> cell.matches("1\\d{9}(?:\\d{3})?(?:\\.\\d+)?"))
         && sample.shareOfSteps(column, step -> step > 0) > 0.9;
   }
 
-  long distinct(Sample sample) {
+  long distinctTimeCount(Sample sample) {
     return sample.rows().stream().map(this::text).distinct().count();
   }
 
@@ -212,10 +213,10 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
     NameWords words = heading.withUnitFromName().words();
     boolean namesSomethingElse =
         NameWords.of(heading.withUnitFromName().name()).has(NameWords.Term.OTHER)
-            || words.namesIntervals();
+            || words.mayMeanRrIntervals();
     int nameScore =
         hasPlainName(heading)
-                || countsItsUnit(sample, column)
+                || countsElapsedTime(sample, column)
                 || (heading.hasGenericName() && countsFromEpoch(sample, column))
             ? 4
             : namesSomethingElse
@@ -223,16 +224,17 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
                 : words.has(NameWords.Term.TIME, NameWords.Term.DATE)
                     ? 3
                     : heading.matches(ENDS_IN_TIME) || countsFromEpoch(sample, column) ? 2 : 0;
-    if (sample.mostly(column, DateText::isTime)) {
+    if (sample.mostCellsMatch(column, DateText::isTime)) {
       boolean timed =
-          sample.mostly(
+          sample.mostCellsMatch(
               column, cell -> Stream.ofNullable(DateText.parse(cell)).anyMatch(DateText::timed));
-      boolean dateOnly = !timed && sample.mostly(column, cell -> DateText.parse(cell) != null);
+      boolean dateOnly =
+          !timed && sample.mostCellsMatch(column, cell -> DateText.parse(cell) != null);
       return namesSomethingElse ? (dateOnly ? 0 : 1) : nameScore + (timed ? 8 : dateOnly ? 3 : 7);
     }
     if (!hasPlainName(heading)
         && sample.rows().size() >= MIN_RISING_ROWS
-        && sample.distinct(column) == 1) {
+        && sample.distinctCount(column) == 1) {
       // A number that is the same in all rows, such as a time of admission, describes the hospital
       // stay and isn't the time of the row.
       return 0;
@@ -241,11 +243,13 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
       boolean risesAndFalls =
           sample.shareOfSteps(column, step -> step < 0) > 0.2
               && sample.shareOfSteps(column, step -> step > 0) > 0.2;
-      boolean numbers = sample.mostly(column, cell -> Quantity.of(cell).isPresent());
-      boolean unreadable =
-          hasPlainName(heading) || sample.mostly(column, cell -> cell.matches(".*\\d.*"));
+      boolean numbers = sample.mostCellsMatch(column, cell -> Quantity.of(cell).isPresent());
+      boolean mayBeTimeInUnknownFormat =
+          hasPlainName(heading) || sample.mostCellsMatch(column, cell -> cell.matches(".*\\d.*"));
       // A column named `T` whose values go both up and down is taken for a temperature.
-      return heading.is("t") && risesAndFalls ? 0 : numbers ? nameScore + 1 : unreadable ? 1 : 0;
+      return heading.hasName("t") && risesAndFalls
+          ? 0
+          : numbers ? nameScore + 1 : mayBeTimeInUnknownFormat ? 1 : 0;
     }
     boolean rises =
         column == 0
@@ -254,7 +258,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
             && sample.shareOfSteps(column, step -> step > 0) > 0.95;
     return rises
             && !namesSomethingElse
-            && words.sign().isEmpty()
+            && words.vitalSign().isEmpty()
             && !ColumnRoles.isIdentifier(heading)
             && (!sample.isRowCounter(column) || sample.numbers(column)[0] > 1e9)
         ? 1
@@ -278,23 +282,27 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   }
 
   /// Finds a time that is split across several columns, such as year, month, day and hour.
-  private static Optional<TimeColumns> inParts(Sample sample, int date) {
+  private static Optional<TimeColumns> findSplitTime(Sample sample, int date) {
     List<Integer> parts =
-        PARTS.stream()
+        COMPONENT_NAMES.stream()
             .map(name ->
-                sample.named(name).stream()
-                    .filter(i -> sample.mostly(i, cell -> cell.matches("\\d{1,2}|\\d{4}")))
+                sample.columnsNamed(name).stream()
+                    .filter(i -> sample.mostCellsMatch(i, cell -> cell.matches("\\d{1,2}|\\d{4}")))
                     .findFirst()
                     .orElse(-1))
             .toList();
-    boolean calendar = !parts.subList(0, HOUR).contains(-1);
+    boolean calendar = !parts.subList(0, HOUR_COMPONENT_INDEX).contains(-1);
     List<Integer> columns =
-        new ArrayList<>(calendar ? parts.subList(0, HOUR) : date < 0 ? List.of() : List.of(date));
+        new ArrayList<>(
+            calendar
+                ? parts.subList(0, HOUR_COMPONENT_INDEX)
+                : date < 0 ? List.of() : List.of(date));
     List<String> suffixes =
         new ArrayList<>(calendar ? List.of("-", "-", " ") : date < 0 ? List.of() : List.of(" "));
-    List<Integer> time = parts.stream().skip(HOUR).takeWhile(column -> column >= 0).toList();
+    List<Integer> time =
+        parts.stream().skip(HOUR_COMPONENT_INDEX).takeWhile(column -> column >= 0).toList();
     if (date < 0 && parts.get(1) < 0 && !time.isEmpty()) {
-      for (int day : sample.named(DAY_COUNT)) {
+      for (int day : sample.columnsNamed(DAY_COUNT)) {
         if (countsDays(sample, day, time.getFirst())) {
           columns.add(day);
           columns.addAll(time);
@@ -309,7 +317,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
     if (calendar && time.isEmpty()) {
       sample
           .columns()
-          .filter(i -> sample.mostly(i, cell -> DateText.timeOfDay(cell) >= 0))
+          .filter(i -> sample.mostCellsMatch(i, cell -> DateText.timeOfDay(cell) >= 0))
           .findFirst()
           .ifPresent(column -> {
             columns.add(column);

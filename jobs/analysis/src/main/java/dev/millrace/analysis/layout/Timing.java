@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 /// @param sampling the sampling rate, as stated or as estimated from the first rows
 /// @param micros the time of each of the first rows, or [DateText#NONE]
 public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, List<Long> micros) {
-  private static final Pattern WAVE = Pattern.compile(".*(?:ppg|pleth|volt|wave).*");
+  private static final Pattern WAVEFORM_NAME = Pattern.compile(".*(?:ppg|pleth|volt|wave).*");
 
   /// Determines the table's clock.
   ///
@@ -52,16 +52,16 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
     boolean rowsAreBeatIntervals =
         stated.flatMap(Template.Timing::rate).equals(Optional.of(Template.BEATS));
     Optional<Integer> intervals =
-        scan.intervals().stream()
+        scan.rrIntervalCandidates().stream()
             .filter(i ->
                 rowsAreBeatIntervals
                     || (hasNoTimeColumn
                         && rateInTitle.isEmpty()
                         && scan.isNamedAsRrIntervals(i)
-                        && !hasWaves(scan)))
+                        && !hasWaveformColumn(scan)))
             .findFirst();
     if (intervals.isPresent()) {
-      return measure(
+      return timeSampleRows(
           scan,
           RowClock.Basis.INTERVALS,
           TimeColumns.of(intervals.get()),
@@ -79,7 +79,7 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
                 .formatted(CsvWriter.plain(rateInTitle.getAsDouble())));
       }
     }
-    return measure(
+    return timeSampleRows(
         scan,
         hasNoTimeColumn ? RowClock.Basis.ROWS : RowClock.Basis.TIMES,
         time,
@@ -95,7 +95,7 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
             .withUnitFromName()
             .unit()
             .orElse(
-                Column.fold(heading.name())
+                Column.normalizeName(heading.name())
                     .replaceFirst("^(?:elapsed)?(?:time(?:stamps?|s$)?)?", ""));
     // `hr` usually means heart rate. This column was already chosen as the time because of its
     // values, so here it means hours.
@@ -110,33 +110,33 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
             new TimeFormatDetector.Hints(
                 timeUnit,
                 TimeColumns.hasPlainName(heading),
-                hasWaves(scan),
+                hasWaveformColumn(scan),
                 rate,
                 heading.unit().flatMap(Units::tickSeconds)),
             warnings));
   }
 
-  private static boolean hasWaves(TableScan scan) {
+  private static boolean hasWaveformColumn(TableScan scan) {
     return scan.template().lead().isPresent()
-        || scan.numeric().stream()
+        || scan.numericColumns().stream()
             .anyMatch(i ->
                 scan.scanner().column(i).changesFrequently()
                     && !scan.isNamedAsRrIntervals(i)
-                    && scan.sample().heading(i).words().sign().isEmpty()
+                    && scan.sample().heading(i).words().vitalSign().isEmpty()
                     && (LeadNames.isLead(scan.bestName(i))
-                        || scan.sample().heading(i).matches(WAVE)));
+                        || scan.sample().heading(i).matches(WAVEFORM_NAME)));
   }
 
   private static FormatQuestion rateQuestion(TableScan scan) {
-    if (scan.header().wide() && scan.numeric().isEmpty()) {
+    if (scan.header().isWide() && scan.numericColumns().isEmpty()) {
       throw new UnreadableTableException(
           scan.file(),
           "no column has the time, and none has numbers",
           "give a table of measurements");
     }
     List<FormatQuestion.Choice> choices = new ArrayList<>();
-    boolean waves = hasWaves(scan);
-    if (!waves && !scan.intervals().isEmpty()) {
+    boolean waves = hasWaveformColumn(scan);
+    if (!waves && !scan.rrIntervalCandidates().isEmpty()) {
       choices.add(
           new FormatQuestion.Choice(Template.BEATS, "each row is the interval between two beats"));
     }
@@ -148,7 +148,7 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
               new FormatQuestion.Choice("1/3600", "per hour")));
     }
     if (waves
-        || scan.numeric().stream()
+        || scan.numericColumns().stream()
             .allMatch(i -> scan.template().column(scan.bestName(i)).isEmpty())) {
       Stream.of("125", "200", "250", "500", "1000")
           .forEach(rate -> choices.add(new FormatQuestion.Choice(rate, "per second")));
@@ -159,13 +159,13 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
         choices);
   }
 
-  private static Timing measure(
+  private static Timing timeSampleRows(
       TableScan scan, RowClock.Basis basis, TimeColumns time, String format, double rate) {
     Sample sample = scan.sample();
     boolean utc =
         time.columns().stream()
             .anyMatch(i ->
-                Column.fold(sample.heading(i).written())
+                Column.normalizeName(sample.heading(i).written())
                     .matches(".*(?:utc|gmt)(?:time(?:stamp)?)?"));
     var clock =
         new RowClock(
@@ -187,15 +187,15 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
     Map<List<String>, List<SampleClock.Sample>> series = new LinkedHashMap<>();
     List<Long> micros = new ArrayList<>();
     for (List<String> row : sample.rows()) {
-      List<String> name = scan.header().series(row);
+      List<String> seriesKey = scan.header().seriesKey(row);
       micros.add(
-          reader.read(parser.parse(time.text(row)), name, sample.lines().get(micros.size())));
+          reader.read(parser.parse(time.text(row)), seriesKey, sample.lines().get(micros.size())));
       if (micros.getLast() != DateText.NONE) {
         series
-            .computeIfAbsent(name, _ -> new ArrayList<>())
+            .computeIfAbsent(seriesKey, _ -> new ArrayList<>())
             .add(
                 new SampleClock.Sample(
-                    micros.getLast(), scan.measured().stream().map(row::get).toList()));
+                    micros.getLast(), scan.measurementColumns().stream().map(row::get).toList()));
       }
     }
     SampleClock sampling =

@@ -52,6 +52,7 @@ record Title(
           "(?i)(?:(?:interval|period|sampl(?:e|ing) rate)\\W{1,5}|^)"
               + NUMBER
               + " ?(ms|msec|s|sec|seconds?|min|minutes?)\\b");
+
   private static final Pattern START =
       Pattern.compile(
           "(?i)^\\W*(?:start|record|begin|aufzeichnung)[a-z _]*"
@@ -73,7 +74,7 @@ record Title(
       Pattern.compile("(?i)^\\W*(?:units?|einheit)" + KEY_VALUE_SEPARATOR + "([^\\s,;\"]+)");
 
   static Title of(TableStart start) {
-    return preamble(start)
+    return parseWristbandPreamble(start)
         .orElseGet(() ->
             ofLines(
                 Stream.concat(start.title().stream().map(Rows.Line::text), start.units().stream())
@@ -120,7 +121,7 @@ record Title(
   /// Parses the preamble of a wristband export, whose first row begins with the start time. If all
   /// cells of that row are the same, the second row holds the sampling rate. Otherwise the rest of
   /// the first row holds column names, and the first column is the time in seconds.
-  private static Optional<Title> preamble(TableStart table) {
+  private static Optional<Title> parseWristbandPreamble(TableStart table) {
     if (!table.names().isEmpty() || table.data().size() < 2) {
       return Optional.empty();
     }

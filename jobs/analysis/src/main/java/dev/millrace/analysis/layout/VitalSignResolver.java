@@ -32,7 +32,7 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
       Pattern.compile("(?i)(?<![a-z])(?:ring|watch|band|patch|strap|case)");
 
   private static final List<String> PRESSURE_PARTS = List.of("Sys", "Dias", "Mean");
-  private static final Pattern ASKS_FOR_OXYGEN = Pattern.compile("(?i).*(?:^on|supp|\\?|y/n).*");
+  private static final Pattern YES_OR_NO_HEADING = Pattern.compile("(?i).*(?:^on|supp|\\?|y/n).*");
   private static final List<Field.Scale> SCALES =
       DoubleStream.of(0.1, 0.01, 0.001).mapToObj(factor -> new Field.Scale(factor, 0)).toList();
   private static final Field.Scale FROM_FRACTION = new Field.Scale(100, 0);
@@ -51,21 +51,23 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
             .or(() ->
                 template
                     .findByNameOrAlias(withoutUnit(heading).name())
-                    .filter(column -> !words.has(NameWords.Term.OTHER) || !isStandard(column)));
+                    .filter(
+                        column -> !words.has(NameWords.Term.OTHER) || !hasBuiltInRange(column)));
     if (profile.pressureParts() > 0
         && listed.isEmpty()
         && !words.has(NameWords.Term.OTHER)
-        && (words.namesPressure() || profile.mostlyBetween(40, 300))) {
+        && (words.mentionsBloodPressure() || profile.mostlyBetween(40, 300))) {
       return pressures(heading, words.pressurePrefix(), profile.pressureParts());
     }
     if (profile.mostlyHasTwoNumbers()
         && listed.isEmpty()
-        && words.namesPressure()
-        && words.sign().isEmpty()
+        && words.mentionsBloodPressure()
+        && words.vitalSign().isEmpty()
         && !words.has(NameWords.Term.OTHER)) {
       return pressures(heading, words.pressurePrefix(), 2);
     }
-    Optional<Column> found = listed.or(() -> words.sign().flatMap(template::findByNameOrAlias));
+    Optional<Column> found =
+        listed.or(() -> words.vitalSign().flatMap(template::findByNameOrAlias));
     boolean nameIsCertain = listed.isPresent() || (words.understood() && hint.isEmpty());
     if (found.flatMap(Column::news2).equals(Optional.of(Column.Parameter.OXYGEN))) {
       // An oxygen column in a unit of pressure may be the partial pressure in the blood. It counts
@@ -99,7 +101,7 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
     if (field.isEmpty()
         || ((!nameIsCertain || ambiguous)
             && !isTypical(field.get(), profile)
-            && (ambiguous || !isCritical(field.get(), profile)))) {
+            && (ambiguous || !isPlausibleInCriticalIllness(field.get(), profile)))) {
       return List.of(plain(heading, profile));
     }
     return List.of(warnOfAssumptions(heading, found.get(), field.get(), profile, nameIsCertain));
@@ -108,17 +110,21 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
   /// Reports any assumptions that were made in identifying a vital sign, and returns the field to
   /// use for it.
   private Field warnOfAssumptions(
-      Heading heading, Column sign, Field field, ColumnProfile profile, boolean nameIsCertain) {
-    boolean unusual = isStandard(sign) && isFarTooLow(field, profile);
+      Heading heading,
+      Column vitalSign,
+      Field field,
+      ColumnProfile profile,
+      boolean nameIsCertain) {
+    boolean unusual = hasBuiltInRange(vitalSign) && isFarTooLow(field, profile);
     if (!nameIsCertain || unusual) {
       String text =
           "%s is read as %s%s: if that is wrong, add --answer %s"
               .formatted(
                   heading.written(),
-                  sign.name(),
+                  vitalSign.name(),
                   unusual
                       ? ", although most of its values are very low for a person"
-                      : Report.BY_VALUES,
+                      : Report.INFERRED_BY_VALUES_PHRASE,
                   FormatQuestion.quoted("columns." + heading.name() + "=" + Template.NONE));
       warnings.accept(unusual ? Warning.other(text) : Warning.inferred(heading.name(), text));
     }
@@ -128,7 +134,7 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
               heading.name(),
               heading.written()
                   + " is read as a value and its quality"
-                  + Report.BY_VALUES
+                  + Report.INFERRED_BY_VALUES_PHRASE
                   + ": only the first number of a cell counts"));
       return field.usedAs(Field.Use.FIRST_NUMBER);
     }
@@ -166,8 +172,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
   private Field oxygen(Heading heading, Column column, ColumnProfile profile, boolean listed) {
     boolean yesOrNo =
         profile.hasYes()
-            || (profile.onlyN() && ASKS_FOR_OXYGEN.matcher(heading.written()).matches());
-    if (profile.onlyN()) {
+            || (profile.hasOnlyLetterN() && YES_OR_NO_HEADING.matcher(heading.written()).matches());
+    if (profile.hasOnlyLetterN()) {
       warnings.accept(
           Warning.other(
               "%s has only the code N, which is read as %s: write air or oxygen to be sure"
@@ -177,9 +183,9 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
     Column rules =
         !listed && profile.onlyNumbers()
             ? column
-                .with(List.of(), Optional.of(Column.Type.NUMBER))
-                .as(heading.name(), heading.unit(), limit -> limit)
-            : column.as(
+                .withAliasesAndType(List.of(), Optional.of(Column.Type.NUMBER))
+                .withNameAndUnit(heading.name(), heading.unit(), limit -> limit)
+            : column.withNameAndUnit(
                 column.name(), column.unit().or(heading::unit).or(unit::symbol), limit -> limit);
     if (rules.numeric()
         && rules.unit().equals(Optional.of("%"))
@@ -198,19 +204,22 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
   /// Returns the field for a vital sign, with any unit conversion that it needs. Returns empty if
   /// the column's unit or values don't fit that sign.
   private Optional<Field> inUnit(
-      Heading heading, Column sign, ColumnProfile profile, boolean listed) {
+      Heading heading, Column vitalSign, ColumnProfile profile, boolean listed) {
     Optional<String> written = withoutUnit(heading).unit();
-    Column column = sign.as(sign.name(), sign.unit().or(heading::unit), limit -> limit);
-    String expected = column.unit().flatMap(Units::known).orElse("");
+    Column column =
+        vitalSign.withNameAndUnit(
+            vitalSign.name(), vitalSign.unit().or(heading::unit), limit -> limit);
+    String expected = column.unit().flatMap(Units::canonical).orElse("");
     String unit =
         written
-            .flatMap(Units::known)
+            .flatMap(Units::canonical)
             .filter(known -> !known.equals("s") || listed)
             .orElse(expected);
     Optional<Column> converted =
-        OptionalSigns.inOtherUnit(sign, written.flatMap(Units::known), profile::mostlyBetween);
+        OptionalSigns.inOtherUnit(
+            vitalSign, written.flatMap(Units::canonical), profile::mostlyBetween);
     if (converted.isPresent()) {
-      if (written.flatMap(Units::known).isEmpty()) {
+      if (written.flatMap(Units::canonical).isEmpty()) {
         warnings.accept(
             Warning.other(
                 "%s has no unit, and is assumed to be in %s: add the unit to the column name"
@@ -230,16 +239,21 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
           Warning.inferred(
               heading.name(),
               "%s is read in °C%s, although the file says %s"
-                  .formatted(heading.name(), Report.BY_VALUES, written.orElseThrow())));
+                  .formatted(
+                      heading.name(), Report.INFERRED_BY_VALUES_PHRASE, written.orElseThrow())));
     } else if (celsius
-        && (unit.equals("°f") || (isStandard(sign) && profile.mostlyBetween(75, 115)))) {
+        && (unit.equals("°f") || (hasBuiltInRange(vitalSign) && profile.mostlyBetween(75, 115)))) {
       if (!unit.equals("°f")) {
         warnings.accept(
-            Warning.inferred(heading.name(), heading.name() + " is read in °F" + Report.BY_VALUES));
+            Warning.inferred(
+                heading.name(),
+                heading.name() + " is read in °F" + Report.INFERRED_BY_VALUES_PHRASE));
       }
       column =
-          column.as(
-              sign.name(), Optional.of("°F"), degrees -> Math.round(degrees * 180 + 3200) / 100.0);
+          column.withNameAndUnit(
+              vitalSign.name(),
+              Optional.of("°F"),
+              degrees -> Math.round(degrees * 180 + 3200) / 100.0);
     } else if (celsius && unit.equals("k")) {
       scale = FROM_KELVIN;
     } else if (!expected.isEmpty() && !unit.equals(expected)) {
@@ -251,7 +265,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
                         heading.name(), written.orElseThrow(), column.unit().orElseThrow())));
       }
       return Optional.empty();
-    } else if (isStandard(sign) && profile.mostly(value -> !sign.inRange(value) || value == 1)) {
+    } else if (hasBuiltInRange(vitalSign)
+        && profile.mostValuesMatch(value -> !vitalSign.isPossibleValue(value) || value == 1)) {
       Optional<Field.Scale> fitting = scale(expected, profile);
       if (fitting.isPresent()) {
         scale = fitting.get();
@@ -262,13 +277,18 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
                     .formatted(
                         heading.name(),
                         column.unit().orElseThrow(),
-                        Report.BY_VALUES,
+                        Report.INFERRED_BY_VALUES_PHRASE,
                         example(profile, scale))));
-      } else if (profile.values().filter(value -> !sign.inRange(value)).distinct().count() > 3) {
+      } else if (profile
+              .values()
+              .filter(value -> !vitalSign.isPossibleValue(value))
+              .distinct()
+              .count()
+          > 3) {
         warnings.accept(
             Warning.other(
                 "most values of %s are not possible for %s: it has another unit or meaning, and is not checked"
-                    .formatted(heading.name(), sign.name())));
+                    .formatted(heading.name(), vitalSign.name())));
         return Optional.empty();
       }
     }
@@ -277,7 +297,7 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
 
   /// Whether a column's valid range is one of the built-in ones. The distinction matters because a
   /// range that the user has set is applied even if most values fall outside it.
-  private static boolean isStandard(Column column) {
+  private static boolean hasBuiltInRange(Column column) {
     return column.min().isPresent()
         && column.outside().isEmpty()
         && BuiltIn.STANDARD.columns().stream()
@@ -294,7 +314,7 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
     }
     return Stream.concat(Stream.of(percent ? FROM_FRACTION : FROM_KELVIN), SCALES.stream())
         .filter(scale ->
-            profile.mostly(value ->
+            profile.mostValuesMatch(value ->
                 scale.apply(value) >= (percent ? 40 : 28)
                     && scale.apply(value) <= (percent ? 100 : 43)))
         .findFirst();
@@ -315,12 +335,12 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
 
   private static boolean isTypical(Field field, ColumnProfile profile) {
     return !field.scale().equals(Field.Scale.NONE)
-        || profile.mostly(value -> isTypical(field.column(), value));
+        || profile.mostValuesMatch(value -> isTypical(field.column(), value));
   }
 
   /// Whether the values are plausible for a critically ill person. Such values must not prevent a
   /// vital sign from being recognized.
-  private static boolean isCritical(Field field, ColumnProfile profile) {
+  private static boolean isPlausibleInCriticalIllness(Field field, ColumnProfile profile) {
     return switch (field.column().news2().orElse(null)) {
       case PULSE, SYSTOLIC -> profile.mostlyBetween(15, 300);
       case SPO2 -> profile.mostlyBetween(20, 100);
@@ -333,8 +353,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
   }
 
   /// Whether a value is typical of a vital sign.
-  static boolean isTypical(Column sign, double value) {
-    return switch (sign.news2().orElse(null)) {
+  static boolean isTypical(Column vitalSign, double value) {
+    return switch (vitalSign.news2().orElse(null)) {
       case PULSE -> value >= 30 && value <= 220;
       case RESPIRATION -> value >= 3 && value <= 70;
       case SPO2 -> value >= 70 && value <= 100;

@@ -27,11 +27,11 @@ final class AsystoleFilter {
   private @Nullable BeatModel previousBlockModel;
 
   /// Filters the waves of the next block, returning those that are beats.
-  List<Candidate> removeFrom(List<Candidate> waves, LeadSamples samples) {
+  List<Candidate> keepBeats(List<Candidate> waves, LeadSamples samples) {
     List<Candidate> beats =
         new ArrayList<>(
             filterWeakRuns(
-                    filterWeakRuns(filterContinuedStandstill(waves, samples), samples).reversed(),
+                    filterWeakRuns(filterContinuedAsystole(waves, samples), samples).reversed(),
                     samples)
                 .reversed());
     if (beats.size() >= MIN_MODEL_BEATS) {
@@ -43,7 +43,7 @@ final class AsystoleFilter {
     return beats;
   }
 
-  private List<Candidate> filterContinuedStandstill(List<Candidate> waves, LeadSamples samples) {
+  private List<Candidate> filterContinuedAsystole(List<Candidate> waves, LeadSamples samples) {
     BeatModel model = previousBlockModel;
     if (model == null) {
       return waves;

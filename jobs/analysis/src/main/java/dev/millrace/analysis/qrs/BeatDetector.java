@@ -107,7 +107,7 @@ final class BeatDetector {
   /// Given the times of at least three beats, returns the typical interval around each. This is a
   /// moving median of the means of two successive intervals, so an early beat and the pause after
   /// it do not change it.
-  static double[] usualIntervals(double[] seconds) {
+  static double[] typicalIntervals(double[] seconds) {
     double[] means = new double[seconds.length];
     for (int i = 0; i < means.length; i++) {
       int middle = Math.clamp(i, 1, means.length - 2);
@@ -134,8 +134,8 @@ final class BeatDetector {
 
   private void rescoreUsing(List<Candidate> beats) {
     double[] strengths = beats.stream().mapToDouble(Candidate::strength).toArray();
-    double[] levels = Medians.lowerSide(strengths, NEARBY_BEATS);
-    double[] usual = usualIntervals(beats.stream().mapToDouble(Candidate::seconds).toArray());
+    double[] levels = Medians.lowerOfMediansBeforeAndAfter(strengths, NEARBY_BEATS);
+    double[] usual = typicalIntervals(beats.stream().mapToDouble(Candidate::seconds).toArray());
     double[] sharpness =
         Medians.movingMedian(
             beats.stream().mapToDouble(Candidate::sharpness).toArray(), NEARBY_BEATS);
@@ -181,21 +181,22 @@ final class BeatDetector {
     double[] totals = new double[count];
     int[] previous = new int[count];
     int oldest = 0;
-    int bestFar = -1;
+    int bestDistantPredecessor = -1;
     int last = -1;
     double bestTotal = -PAUSE_COST;
     for (int i = 0; i < count; i++) {
       double seconds = candidates.get(i).seconds();
       for (; seconds - candidates.get(oldest).seconds() >= LONGEST_SECONDS; oldest++) {
-        if (bestFar < 0 || totals[oldest] > totals[bestFar]) {
-          bestFar = oldest;
+        if (bestDistantPredecessor < 0 || totals[oldest] > totals[bestDistantPredecessor]) {
+          bestDistantPredecessor = oldest;
         }
       }
       double total = -pauseCost(seconds, i);
       previous[i] = -1;
-      if (bestFar >= 0 && totals[bestFar] - pauseCost(LONGEST_SECONDS, i) > total) {
-        total = totals[bestFar] - pauseCost(LONGEST_SECONDS, i);
-        previous[i] = bestFar;
+      if (bestDistantPredecessor >= 0
+          && totals[bestDistantPredecessor] - pauseCost(LONGEST_SECONDS, i) > total) {
+        total = totals[bestDistantPredecessor] - pauseCost(LONGEST_SECONDS, i);
+        previous[i] = bestDistantPredecessor;
       }
       for (int j = i - 1; j >= oldest; j--) {
         if (totals[j] > total && seconds - candidates.get(j).seconds() >= REFRACTORY_SECONDS) {

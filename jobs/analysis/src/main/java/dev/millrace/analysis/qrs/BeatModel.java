@@ -6,22 +6,22 @@ import java.util.stream.IntStream;
 /// The typical shape of a set of reference heartbeats and their P waves. It is used to decide
 /// whether much weaker waves in the same ECG lead are small beats, or only P waves or noise.
 ///
-/// A wave's *frequency* is `Shape.hertz`, which is higher for narrower waves.
+/// A wave's *frequency* is `Shape.equivalentHertz`, which is higher for narrower waves.
 final class BeatModel {
   /// Correlation thresholds. Waves are considered to be of one kind if their correlation with their
-  /// median shape reaches `ONE_KIND`. A wave has the same form as the reference beats if its
-  /// correlation with them reaches `SAME_FORM`.
-  private static final double ONE_KIND = 0.8;
+  /// median shape reaches `SAME_KIND_CORRELATION`. A wave has the same form as the reference beats
+  /// if its correlation with them reaches `SAME_FORM_CORRELATION`.
+  private static final double SAME_KIND_CORRELATION = 0.8;
 
-  private static final double SAME_FORM = 0.98;
+  private static final double SAME_FORM_CORRELATION = 0.98;
 
   /// The reference beats are trusted not to be artefacts if most of them reach this correlation
   /// with two other beats.
-  private static final double RECURRING = 0.93;
+  private static final double MIN_TRUSTED_CORRELATION = 0.93;
 
   /// A wave is treated as a P wave only if its [Shape#distance] from the P waves of the reference
   /// beats is below this limit.
-  private static final double SAME_P = 0.6;
+  private static final double MAX_P_WAVE_DISTANCE = 0.6;
 
   /// A wave that doesn't match the reference P waves is always kept if it is stronger than this
   /// fraction of a beat. Weaker waves are judged by their common shape if there are at least
@@ -38,11 +38,11 @@ final class BeatModel {
   /// exactly the beat's form.
   private static final double NOISE_STRENGTH_RATIO = 0.03;
 
-  /// A P wave's frequency stays below `BLUNT_HERTZ`, and below `BLUNTER` times the frequency of its
-  /// beat.
-  private static final double BLUNT_HERTZ = 8;
+  /// A P wave's frequency stays below `MAX_P_WAVE_HERTZ`, and below `MAX_P_WAVE_FREQUENCY_RATIO`
+  /// times the frequency of its beat.
+  private static final double MAX_P_WAVE_HERTZ = 8;
 
-  private static final double BLUNTER = 0.9;
+  private static final double MAX_P_WAVE_FREQUENCY_RATIO = 0.9;
 
   /// Weak waves whose frequency exceeds this multiple of the model's are narrow, normal beats. They
   /// only look weak because the reference beats are large ventricular ones.
@@ -55,7 +55,7 @@ final class BeatModel {
 
   private static final double P_WIDTH_SECONDS = 0.14;
   private static final double T_WIDTH_SECONDS = 0.26;
-  private static final int NEARBY = 9;
+  private static final int NEARBY_WAVES = 9;
 
   final double strength;
   private final Shape medianBeatShape;
@@ -74,7 +74,7 @@ final class BeatModel {
                 IntStream.range(0, beats.size())
                     .mapToDouble(i -> BeatDetector.similarity(beats.get(i), beats, i))
                     .toArray())
-            >= RECURRING;
+            >= MIN_TRUSTED_CORRELATION;
     this.pWaveShapes =
         IntStream.rangeClosed(20, 68)
             .mapToObj(step -> median(beats, samples, -0.005 * step, P_WIDTH_SECONDS))
@@ -84,7 +84,7 @@ final class BeatModel {
   /// Returns the waves in a run of weak waves that are beats. Each is judged together with its
   /// neighbours, which cancels out noise.
   List<Candidate> beatsAmong(List<Candidate> weak, LeadSamples samples) {
-    int count = Math.min(NEARBY, weak.size());
+    int count = Math.min(NEARBY_WAVES, weak.size());
     return IntStream.range(0, weak.size())
         .filter(i -> {
           int from = Math.clamp(i - count / 2, 0, weak.size() - count);
@@ -96,7 +96,7 @@ final class BeatModel {
 
   private boolean isBeat(Candidate wave, List<Candidate> nearby, LeadSamples samples) {
     Shape shape = median(nearby);
-    if (shape.hertz() > NARROWER_FREQUENCY_RATIO * medianBeatShape.hertz()
+    if (shape.equivalentHertz() > NARROWER_FREQUENCY_RATIO * medianBeatShape.equivalentHertz()
         && wave.strength() > STRAY_STRENGTH_RATIO * strength
         && areOfOneKind(nearby, shape)) {
       return true;
@@ -105,21 +105,25 @@ final class BeatModel {
     double likeBeat =
         Math.max(shape.correlation(medianBeatShape), wave.shape().correlation(medianBeatShape));
     if (pWaveShapes.stream()
-        .anyMatch(
-            p -> p.distance(raw) < SAME_P && p.correlation(raw) > unfiltered.correlation(raw))) {
+        .anyMatch(p ->
+            p.distance(raw) < MAX_P_WAVE_DISTANCE
+                && p.correlation(raw) > unfiltered.correlation(raw))) {
       return false;
     }
-    if (likeBeat >= SAME_FORM || wave.strength() > FAINT_STRENGTH_RATIO * strength) {
+    if (likeBeat >= SAME_FORM_CORRELATION || wave.strength() > FAINT_STRENGTH_RATIO * strength) {
       return true;
     }
     if (wave.strength() < NOISE_STRENGTH_RATIO * strength) {
       return false;
     }
     if (nearby.size() < MIN_FAINT_WAVES) {
-      return wave.strength() > STRAY_STRENGTH_RATIO * strength || likeBeat >= ONE_KIND;
+      return wave.strength() > STRAY_STRENGTH_RATIO * strength || likeBeat >= SAME_KIND_CORRELATION;
     }
     return areOfOneKind(nearby, shape)
-        && (shape.hertz() > Math.min(BLUNT_HERTZ, BLUNTER * medianBeatShape.hertz())
+        && (shape.equivalentHertz()
+                > Math.min(
+                    MAX_P_WAVE_HERTZ,
+                    MAX_P_WAVE_FREQUENCY_RATIO * medianBeatShape.equivalentHertz())
             || median(nearby, samples, T_SECONDS, T_WIDTH_SECONDS).size() > T_SHARE * raw.size());
   }
 
@@ -138,6 +142,6 @@ final class BeatModel {
   private static boolean areOfOneKind(List<Candidate> waves, Shape median) {
     return Medians.of(
             waves.stream().mapToDouble(wave -> wave.shape().correlation(median)).toArray())
-        >= ONE_KIND;
+        >= SAME_KIND_CORRELATION;
   }
 }

@@ -7,8 +7,8 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /// The typical heartbeat in a section of one ECG lead, against which individual beats are compared
-/// to recognize ventricular beats. Width is measured by frequency (`Shape.hertz`): the lower the
-/// frequency, the wider the beat.
+/// to recognize ventricular beats. Width is measured by frequency (`Shape.equivalentHertz`): the
+/// lower the frequency, the wider the beat.
 ///
 /// @param shape the median shape of the beats
 /// @param before the median shape just before the beats, where a P wave would be
@@ -24,18 +24,18 @@ record BeatTemplate(
     boolean hasP,
     boolean hasSharpP) {
   /// Shapes that are further apart than this belong to different kinds of beat.
-  static final double OTHER_DISTANCE = 0.45;
+  static final double MAX_SAME_KIND_DISTANCE = 0.45;
 
-  /// A beat is wide if its [Shape#hertz] is lower than this.
+  /// A beat is wide if its [Shape#equivalentHertz] is lower than this.
   static final double WIDE_HERTZ = 7.5;
 
   /// The interval at 100 beats per minute.
   static final double FAST_SECONDS = 0.6;
 
   /// A ventricular run's interval and frequency are below these fractions of the normal ones.
-  private static final double RUN_INTERVAL = 0.92;
+  private static final double VENTRICULAR_INTERVAL_RATIO = 0.92;
 
-  private static final double RUN_HERTZ = 0.9;
+  private static final double VENTRICULAR_FREQUENCY_RATIO = 0.9;
 
   /// Beats above this frequency are narrow, even if earlier ones were narrower still.
   static final double NARROW_HERTZ = 9;
@@ -67,7 +67,8 @@ record BeatTemplate(
     boolean hasP = intervalSeconds < FAST_SECONDS && hasP(samples, times);
     return new BeatTemplate(
         shape,
-        Shape.median(DoubleStream.of(times).mapToObj(time -> Shape.before(samples, time)).toList()),
+        Shape.median(
+            DoubleStream.of(times).mapToObj(time -> Shape.ofPWaveRegion(samples, time)).toList()),
         Medians.of(shapes.stream().mapToDouble(shape::distance).toArray()),
         intervalSeconds,
         hasP,
@@ -96,8 +97,9 @@ record BeatTemplate(
   /// Returns how far the signal at `seconds` lies above the mean of its values `distanceSeconds`
   /// earlier and later.
   private static double fall(LeadSamples samples, double seconds, double distanceSeconds) {
-    return samples.smooth(seconds)
-        - (samples.smooth(seconds - distanceSeconds) + samples.smooth(seconds + distanceSeconds))
+    return samples.smoothedAt(seconds)
+        - (samples.smoothedAt(seconds - distanceSeconds)
+                + samples.smoothedAt(seconds + distanceSeconds))
             / 2;
   }
 
@@ -109,35 +111,36 @@ record BeatTemplate(
                     DoubleStream.of(times)
                         .map(time ->
                             prominence(samples, time - step / 100.0)
-                                / samples.range(time - 0.1, time + 0.1))
+                                / samples.peakToPeak(time - 0.1, time + 0.1))
                         .toArray())
                 > MIN_P_SHARE);
   }
 
   private static double prominence(LeadSamples samples, double seconds) {
-    return samples.smooth(seconds)
+    return samples.smoothedAt(seconds)
         - Math.max(
-            samples.smooth(seconds - P_HALF_SECONDS), samples.smooth(seconds + P_HALF_SECONDS));
+            samples.smoothedAt(seconds - P_HALF_SECONDS),
+            samples.smoothedAt(seconds + P_HALF_SECONDS));
   }
 
   /// Whether these beats are faster and wider than the normal ones, and have another shape.
   boolean isVentricularComparedTo(BeatTemplate normal) {
-    return intervalSeconds < RUN_INTERVAL * normal.intervalSeconds
-        && shape.hertz() < RUN_HERTZ * normal.shape.hertz()
+    return intervalSeconds < VENTRICULAR_INTERVAL_RATIO * normal.intervalSeconds
+        && shape.equivalentHertz() < VENTRICULAR_FREQUENCY_RATIO * normal.shape.equivalentHertz()
         && !resembles(normal);
   }
 
   boolean resembles(BeatTemplate other) {
-    return shape.distance(other.shape) <= OTHER_DISTANCE;
+    return shape.distance(other.shape) <= MAX_SAME_KIND_DISTANCE;
   }
 
   /// Whether the beats are alike, which noise and flat lines are not.
   boolean isUniform() {
-    return scatter < OTHER_DISTANCE && shape.size() > 0;
+    return scatter < MAX_SAME_KIND_DISTANCE && shape.size() > 0;
   }
 
   boolean mayBeWideTachycardia() {
-    return isUniform() && intervalSeconds < FAST_SECONDS && shape.hertz() < NARROW_HERTZ;
+    return isUniform() && intervalSeconds < FAST_SECONDS && shape.equivalentHertz() < NARROW_HERTZ;
   }
 
   /// Whether most groups of beats with this shape follow a P wave. Such beats are conducted from
@@ -155,7 +158,7 @@ record BeatTemplate(
   boolean isWideTachycardia() {
     return mayBeWideTachycardia()
         && (intervalSeconds < VERY_FAST_SECONDS
-            ? shape.hertz() < WIDE_HERTZ
-            : shape.hertz() < VERY_WIDE_HERTZ && !hasP);
+            ? shape.equivalentHertz() < WIDE_HERTZ
+            : shape.equivalentHertz() < VERY_WIDE_HERTZ && !hasP);
   }
 }

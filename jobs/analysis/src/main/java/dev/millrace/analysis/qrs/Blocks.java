@@ -30,9 +30,9 @@ final class Blocks {
   private final QrsFinder.Listener listener;
   private final double[][] block;
   private final List<AsystoleFilter> asystoleFilter;
-  private final Map<Integer, BeatTemplate> lastNormal = new HashMap<>();
-  private final int marginCount;
-  private int count;
+  private final Map<Integer, BeatTemplate> lastNormalTemplates = new HashMap<>();
+  private final int marginSamples;
+  private int samplesInBlock;
   private int samplesInCurrentSum;
 
   /// The number of the first sample in the block.
@@ -47,17 +47,17 @@ final class Blocks {
     this.listener = listener;
     this.block = new double[leads][(int) (BLOCK_SECONDS * hertz / downsamplingFactor)];
     this.asystoleFilter = Stream.generate(AsystoleFilter::new).limit(leads).toList();
-    this.marginCount = (int) (MARGIN_SECONDS * hertz / downsamplingFactor);
+    this.marginSamples = (int) (MARGIN_SECONDS * hertz / downsamplingFactor);
   }
 
   void add(double[] values) {
     for (int lead = 0; lead < block.length; lead++) {
-      block[lead][count] =
-          samplesInCurrentSum == 0 ? values[lead] : block[lead][count] + values[lead];
+      block[lead][samplesInBlock] =
+          samplesInCurrentSum == 0 ? values[lead] : block[lead][samplesInBlock] + values[lead];
     }
     if (++samplesInCurrentSum == downsamplingFactor) {
       samplesInCurrentSum = 0;
-      if (++count == block[0].length) {
+      if (++samplesInBlock == block[0].length) {
         endBlock();
       }
     }
@@ -67,21 +67,23 @@ final class Blocks {
   void addAll(double[][] leads, int from, int to) {
     for (int at = from; at < to; ) {
       int length =
-          Math.min(to - at, (block[0].length - count) * downsamplingFactor - samplesInCurrentSum);
+          Math.min(
+              to - at,
+              (block[0].length - samplesInBlock) * downsamplingFactor - samplesInCurrentSum);
       for (int lead = 0; lead < block.length; lead++) {
         sum(leads[lead], at, length, block[lead]);
       }
       at += length;
-      count += (samplesInCurrentSum + length) / downsamplingFactor;
+      samplesInBlock += (samplesInCurrentSum + length) / downsamplingFactor;
       samplesInCurrentSum = (samplesInCurrentSum + length) % downsamplingFactor;
-      if (count == block[0].length) {
+      if (samplesInBlock == block[0].length) {
         endBlock();
       }
     }
   }
 
   private void sum(double[] samples, int from, int length, double[] sums) {
-    int index = count;
+    int index = samplesInBlock;
     int phase = samplesInCurrentSum;
     for (int i = from; i < from + length; i++) {
       sums[index] = phase == 0 ? samples[i] : sums[index] + samples[i];
@@ -94,23 +96,23 @@ final class Blocks {
 
   /// Ends the run. The next run begins at `nextSample`.
   void endRun(long nextSample) {
-    if (count * downsamplingFactor >= SHORTEST_RUN_SECONDS * hertz) {
+    if (samplesInBlock * downsamplingFactor >= SHORTEST_RUN_SECONDS * hertz) {
       detect(Double.POSITIVE_INFINITY);
     }
     start = nextSample;
-    count = 0;
+    samplesInBlock = 0;
     samplesInCurrentSum = 0;
     reportedUntilSeconds = 0;
   }
 
   private void endBlock() {
-    detect((start + (long) (count - marginCount) * downsamplingFactor) / hertz);
-    int dropped = count - 2 * marginCount;
+    detect((start + (long) (samplesInBlock - marginSamples) * downsamplingFactor) / hertz);
+    int dropped = samplesInBlock - 2 * marginSamples;
     for (double[] lead : block) {
-      System.arraycopy(lead, dropped, lead, 0, 2 * marginCount);
+      System.arraycopy(lead, dropped, lead, 0, 2 * marginSamples);
     }
     start += (long) dropped * downsamplingFactor;
-    count -= dropped;
+    samplesInBlock -= dropped;
   }
 
   private void detect(double untilSeconds) {
@@ -118,19 +120,23 @@ final class Blocks {
     for (double[] samples : block) {
       leads.add(
           new Lead(
-              new LeadSamples(Arrays.copyOf(samples, count), hertz / downsamplingFactor),
+              new LeadSamples(Arrays.copyOf(samples, samplesInBlock), hertz / downsamplingFactor),
               asystoleFilter.get(leads.size())));
     }
     double startSeconds = (start + (downsamplingFactor - 1) / 2.0) / hertz;
     Deque<Oscillations.Span> spans = new ArrayDeque<>(Oscillations.find(leads, startSeconds));
-    for (Qrs beat : Morphology.measure(leads, LeadChoice.beats(leads), startSeconds, lastNormal)) {
+    for (Qrs beat :
+        Morphology.measure(leads, LeadChoice.beats(leads), startSeconds, lastNormalTemplates)) {
       while (!spans.isEmpty() && spans.getFirst().fromSeconds() <= beat.seconds()) {
         reportOscillation(spans.removeFirst(), untilSeconds);
       }
       if (beat.seconds() >= reportedUntilSeconds && beat.seconds() < untilSeconds) {
         listener.beat(beat);
-        if (leads.get(beat.lead()).waveFilter.precedesDoubtful(beat.seconds() - startSeconds)) {
-          listener.doubtfulWave();
+        if (leads
+            .get(beat.lead())
+            .waveFilter
+            .precedesPossibleEarlyBeat(beat.seconds() - startSeconds)) {
+          listener.possibleEarlyBeat();
         }
         reportedUntilSeconds = beat.seconds() + BeatDetector.REFRACTORY_SECONDS * 0.75;
       }

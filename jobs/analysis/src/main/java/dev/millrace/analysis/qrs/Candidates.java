@@ -25,7 +25,7 @@ final class Candidates {
 
   /// A deflection against the lead's dominant polarity is chosen only if it is larger by this
   /// factor.
-  private static final double OTHER_POLARITY = 1.3;
+  private static final double OPPOSITE_POLARITY_FACTOR = 1.3;
 
   /// The minimum local level, as a fraction of the whole block's level. It keeps the level from
   /// sinking to that of the P waves or the noise during a long pause.
@@ -52,7 +52,7 @@ final class Candidates {
     this.hertz = samples.hertz;
     this.envelope = envelopeOf(BandPass.apply(samples.samples, hertz, LOW_HERTZ, HIGH_HERTZ));
     this.wave = samples.wave;
-    this.windowSamples = samples(WINDOW_SECONDS);
+    this.windowSamples = toSampleCount(WINDOW_SECONDS);
     samples.absent.stream().forEach(i -> envelope[i] = 0);
   }
 
@@ -68,10 +68,10 @@ final class Candidates {
     double[] backgrounds = new double[windows];
     measureWindows(maxima, backgrounds);
     int polarity = polarity(maxima);
-    double usual = Medians.of(Arrays.stream(maxima).filter(peak -> peak > 0).toArray());
-    Arrays.setAll(maxima, i -> maxima[i] > 0 ? maxima[i] : usual);
-    double[] levels = Medians.lowerSide(maxima, LEVEL_WINDOWS);
-    double lowestLevel = LOWEST_LEVEL * usual;
+    double medianPeak = Medians.of(Arrays.stream(maxima).filter(peak -> peak > 0).toArray());
+    Arrays.setAll(maxima, i -> maxima[i] > 0 ? maxima[i] : medianPeak);
+    double[] levels = Medians.lowerOfMediansBeforeAndAfter(maxima, LEVEL_WINDOWS);
+    double lowestLevel = LOWEST_LEVEL * medianPeak;
     List<Candidate> found = new ArrayList<>();
     for (int window = 0; window < windows; window++) {
       double level = Math.max(levels[window], lowestLevel);
@@ -102,7 +102,7 @@ final class Candidates {
       double slope = filtered[Math.min(i + 1, count - 1)] - filtered[Math.max(i - 1, 0)];
       sums[i + 1] = sums[i] + slope * slope;
     }
-    int reach = samples(ENVELOPE_SECONDS / 2);
+    int reach = toSampleCount(ENVELOPE_SECONDS / 2);
     for (int i = 0; i < count; i++) {
       filtered[i] = Math.sqrt(sums[Math.min(i + reach + 1, count)] - sums[Math.max(i - reach, 0)]);
     }
@@ -146,7 +146,7 @@ final class Candidates {
   private boolean isPeak(int index) {
     double value = envelope[index];
     int last = envelope.length - 1;
-    int reach = samples(PEAK_SECONDS);
+    int reach = toSampleCount(PEAK_SECONDS);
     for (int distance = 1; distance <= reach; distance++) {
       if ((index >= distance && envelope[index - distance] >= value)
           || (index + distance <= last && envelope[index + distance] > value)) {
@@ -167,7 +167,8 @@ final class Candidates {
   private double deflection(int peak, int polarity) {
     int usual = extreme(peak, polarity);
     int other = extreme(peak, -polarity);
-    int index = Math.abs(wave[other]) > OTHER_POLARITY * Math.abs(wave[usual]) ? other : usual;
+    int index =
+        Math.abs(wave[other]) > OPPOSITE_POLARITY_FACTOR * Math.abs(wave[usual]) ? other : usual;
     if (index == 0 || index == wave.length - 1) {
       return index / hertz;
     }
@@ -178,7 +179,7 @@ final class Candidates {
 
   /// The root mean square of the second derivative around a peak.
   private double curvature(int peak) {
-    int reach = samples(ENVELOPE_SECONDS / 2);
+    int reach = toSampleCount(ENVELOPE_SECONDS / 2);
     double sum = 0;
     for (int i = Math.max(1, peak - reach); i <= Math.min(wave.length - 2, peak + reach); i++) {
       double curve = wave[i - 1] - 2 * wave[i] + wave[i + 1];
@@ -188,7 +189,7 @@ final class Candidates {
   }
 
   private int extreme(int peak, int sign) {
-    int reach = samples(SEARCH_SECONDS);
+    int reach = toSampleCount(SEARCH_SECONDS);
     int best = peak;
     for (int i = Math.max(0, peak - reach); i <= Math.min(wave.length - 1, peak + reach); i++) {
       if (sign * wave[i] > sign * wave[best]) {
@@ -204,7 +205,7 @@ final class Candidates {
     return window == windows - 1 ? envelope.length : (window + 1) * windowSamples;
   }
 
-  private int samples(double seconds) {
+  private int toSampleCount(double seconds) {
     return (int) (seconds * hertz + 0.5);
   }
 }

@@ -21,11 +21,11 @@ final class Lead {
 
   private static final int NEARBY_BEATS = 16;
 
-  /// A beat is clear if its correlation with other beats reaches `CLEAR_LIKENESS`, and its strength
-  /// is at least `CLEAR_STRENGTH` times theirs.
-  private static final double CLEAR_LIKENESS = 0.92;
+  /// A beat is clear if its correlation with other beats reaches `MIN_CLEAR_SIMILARITY`, and its
+  /// strength is at least `MIN_CLEAR_STRENGTH_RATIO` times theirs.
+  private static final double MIN_CLEAR_SIMILARITY = 0.92;
 
-  private static final double CLEAR_STRENGTH = 0.5;
+  private static final double MIN_CLEAR_STRENGTH_RATIO = 0.5;
 
   /// A lead is considered quiet where its slopes stay below this fraction of a beat's slopes.
   private static final double QUIET_SLOPE_RATIO = 0.3;
@@ -38,10 +38,10 @@ final class Lead {
 
   /// An interval longer than this can't refute a detection in another lead, because this lead may
   /// be showing only every second or third beat.
-  private static final double LONGEST_SECONDS = 1.5;
+  private static final double MAX_REFUTING_INTERVAL_SECONDS = 1.5;
 
   /// A spike casts doubt on its lead for this many seconds before and after it.
-  private static final int SPIKE_REACH = 15;
+  private static final int SPIKE_RADIUS_SECONDS = 15;
 
   final LeadSamples samples;
   final PtWaveFilter waveFilter;
@@ -53,7 +53,7 @@ final class Lead {
   private final double[] usualIntervals;
 
   /// The samples between the beats that have steep slopes.
-  private final BitSet active = new BitSet();
+  private final BitSet steepSamples = new BitSet();
 
   private final BitSet spikes = new BitSet();
   private final int[] spikesNear;
@@ -63,7 +63,7 @@ final class Lead {
     this.samples = samples;
     this.waveFilter = new PtWaveFilter(samples);
     this.beats =
-        asystoleFilter.removeFrom(
+        asystoleFilter.keepBeats(
             BeatDetector.detect(samples, candidates.find(), waveFilter), samples);
     this.times = beats.stream().mapToDouble(Candidate::seconds).toArray();
     this.similarity = new double[times.length];
@@ -73,32 +73,33 @@ final class Lead {
             beats.stream().mapToDouble(Candidate::strength).toArray(), NEARBY_BEATS);
     this.noise = measureNoise(candidates.envelope());
     this.usualIntervals =
-        times.length < 3 ? new double[times.length] : BeatDetector.usualIntervals(times);
+        times.length < 3 ? new double[times.length] : BeatDetector.typicalIntervals(times);
     this.spikesNear = new int[noise.length];
   }
 
   /// Marks detections in this lead as spikes (artefacts) if more of the other leads refute them
   /// than confirm them.
   ///
-  /// A mark is kept only if, within `SPIKE_REACH` seconds, most of the detections that the other
-  /// leads miss are refuted. Otherwise, the other leads are probably too poor there to be trusted.
+  /// A mark is kept only if, within `SPIKE_RADIUS_SECONDS` seconds, most of the detections that the
+  /// other leads miss are refuted. Otherwise, the other leads are probably too poor there to be
+  /// trusted.
   void markSpikes(List<Lead> leads) {
-    int[] majority = new int[noise.length];
+    int[] refutedMinusUndecided = new int[noise.length];
     for (int beat = 0; beat < times.length; beat++) {
       int showing = 0;
       int refuting = 0;
       for (Lead other : leads) {
-        boolean shows = other.match(times[beat]) >= 0;
+        boolean shows = other.matchingBeat(times[beat]) >= 0;
         showing += shows && other != this ? 1 : 0;
         refuting += !shows && other.contradicts(this, times[beat]) ? 1 : 0;
       }
       spikes.set(beat, refuting > showing);
       if (leads.size() > 1 && (showing == 0 || refuting > showing)) {
-        addNear(majority, beat, refuting > showing ? 1 : -1);
+        addNear(refutedMinusUndecided, beat, refuting > showing ? 1 : -1);
       }
     }
     for (int beat : spikes.stream().toArray()) {
-      if (majority[(int) times[beat]] > 0) {
+      if (refutedMinusUndecided[(int) times[beat]] > 0) {
         addNear(spikesNear, beat, 1);
       } else {
         spikes.clear(beat);
@@ -108,8 +109,8 @@ final class Lead {
 
   private void addNear(int[] bySecond, int beat, int amount) {
     int second = (int) times[beat];
-    for (int near = Math.max(0, second - SPIKE_REACH);
-        near <= second + SPIKE_REACH && near < bySecond.length;
+    for (int near = Math.max(0, second - SPIKE_RADIUS_SECONDS);
+        near <= second + SPIKE_RADIUS_SECONDS && near < bySecond.length;
         near++) {
       bySecond[near] += amount;
     }
@@ -119,8 +120,10 @@ final class Lead {
   /// beats with none missing. A detection that recurs after successive beats is not refuted,
   /// because it may be a bigeminy that this lead does not show.
   private boolean contradicts(Lead other, double seconds) {
-    int near = nearest(seconds);
-    if (near < 0 || noise(seconds) > QUIET_SLOPE_RATIO / 2 || active.get(samples.index(seconds))) {
+    int near = nearestBeat(seconds);
+    if (near < 0
+        || noise(seconds) > QUIET_SLOPE_RATIO / 2
+        || steepSamples.get(samples.index(seconds))) {
       return false;
     }
     int before = times[near] < seconds ? near : near - 1;
@@ -131,26 +134,26 @@ final class Lead {
     for (int cycle = Math.max(0, before - 1); cycle <= before + 1; cycle++) {
       double due = times[cycle] + seconds - times[before];
       if (cycle != before
-          && Math.abs(other.times[other.nearest(due)] - due) < SAME_DISTANCE_SECONDS) {
+          && Math.abs(other.times[other.nearestBeat(due)] - due) < SAME_DISTANCE_SECONDS) {
         return false;
       }
     }
     return isClear(before)
         && isClear(before + 1)
         && times[before + 1] - times[before]
-            < Math.min(LONGEST_SECONDS, MAX_INTERVAL_RATIO * usualIntervals[before]);
+            < Math.min(MAX_REFUTING_INTERVAL_SECONDS, MAX_INTERVAL_RATIO * usualIntervals[before]);
   }
 
   boolean isSpike(int beat) {
     return spikes.get(beat);
   }
 
-  /// Returns the number of spikes within `SPIKE_REACH` seconds of the given time.
+  /// Returns the number of spikes within `SPIKE_RADIUS_SECONDS` seconds of the given time.
   int spikesNear(double seconds) {
     return spikesNear[Math.clamp((int) seconds, 0, noise.length - 1)];
   }
 
-  int beats() {
+  int beatCount() {
     return times.length;
   }
 
@@ -165,8 +168,8 @@ final class Lead {
 
   /// Whether a beat is strong, and has a shape that recurs.
   boolean isClear(int beat) {
-    return similarity[beat] >= CLEAR_LIKENESS
-        && beats.get(beat).strength() >= CLEAR_STRENGTH * strengths[beat];
+    return similarity[beat] >= MIN_CLEAR_SIMILARITY
+        && beats.get(beat).strength() >= MIN_CLEAR_STRENGTH_RATIO * strengths[beat];
   }
 
   /// The block's length in seconds, rounded up.
@@ -182,13 +185,13 @@ final class Lead {
 
   /// Returns the index of the beat within `SAME_BEAT_SECONDS` of the given time, or -1 if there is
   /// none.
-  int match(double seconds) {
-    int beat = nearest(seconds);
+  int matchingBeat(double seconds) {
+    int beat = nearestBeat(seconds);
     return beat >= 0 && Math.abs(times[beat] - seconds) < SAME_BEAT_SECONDS ? beat : -1;
   }
 
   /// The beat that is nearest to a time, or -1 if the lead has none.
-  int nearest(double seconds) {
+  int nearestBeat(double seconds) {
     int found = Arrays.binarySearch(times, seconds);
     int next = found < 0 ? -found - 1 : found;
     return next == times.length || (next > 0 && seconds - times[next - 1] < times[next] - seconds)
@@ -206,18 +209,18 @@ final class Lead {
       int from = samples.index(second);
       int to = samples.index(second + 1) + 1;
       double squares = 0;
-      double steep = times.length == 0 ? 0 : QUIET_SLOPE_RATIO * strengths[nearest(second)];
+      double steep = times.length == 0 ? 0 : QUIET_SLOPE_RATIO * strengths[nearestBeat(second)];
       for (int i = from; i < to; i++) {
         squares += envelope[i] * envelope[i];
         if (envelope[i] > steep) {
-          active.set(i);
+          steepSamples.set(i);
         }
       }
       shares[second] =
           times.length == 0 || !samples.absent.get(from, to).isEmpty()
               ? WORST_NOISE
               : Math.min(
-                  WORST_NOISE, Math.sqrt(squares / (to - from)) / strengths[nearest(second)]);
+                  WORST_NOISE, Math.sqrt(squares / (to - from)) / strengths[nearestBeat(second)]);
     }
     return shares;
   }

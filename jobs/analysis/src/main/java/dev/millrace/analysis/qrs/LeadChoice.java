@@ -14,11 +14,11 @@ final class LeadChoice {
   private static final double HARMLESS_NOISE = 0.08;
 
   private static final double NOISE_WEIGHT = 4;
-  private static final double UNLIKENESS_WEIGHT = 3;
-  private static final double MAX_UNLIKENESS = 0.3;
+  private static final double DISSIMILARITY_WEIGHT = 3;
+  private static final double MAX_DISSIMILARITY = 0.3;
   private static final double MISSED_COST = 1;
   private static final double SPIKE_COST = 0.1;
-  private static final double CHANGE_COST = 0.7;
+  private static final double SWITCH_COST = 0.7;
 
   /// This cost makes the first of equally good leads win.
   private static final double LATER_LEAD_COST = 0.05;
@@ -29,7 +29,7 @@ final class LeadChoice {
   private static final double ARTEFACT_NOISE = 0.15;
 
   /// A wave that is further than this from every beat can't be a beat's P or T wave.
-  private static final double APART_SECONDS = 0.36;
+  private static final double MIN_SEPARATE_BEAT_SECONDS = 0.36;
 
   /// Multiples of the typical interval between beats. An interval below
   /// `MAX_COMPLETE_INTERVAL_RATIO` has no missed beat, and one above `LONG_INTERVAL_RATIO` may have
@@ -67,17 +67,18 @@ final class LeadChoice {
               + SPIKE_COST * lead.spikesNear(second)
               + (index == 0 ? 0 : LATER_LEAD_COST);
     }
-    for (int beat = 0; beat < lead.beats(); beat++) {
+    for (int beat = 0; beat < lead.beatCount(); beat++) {
       costs[(int) lead.seconds(beat)] +=
-          UNLIKENESS_WEIGHT * Math.min(MAX_UNLIKENESS, 1 - lead.similarity(beat));
+          DISSIMILARITY_WEIGHT * Math.min(MAX_DISSIMILARITY, 1 - lead.similarity(beat));
     }
     for (Lead other : leads) {
-      for (int beat = 0; beat < other.beats(); beat++) {
+      for (int beat = 0; beat < other.beatCount(); beat++) {
         double seconds = other.seconds(beat);
-        int nearest = lead.nearest(seconds);
+        int nearest = lead.nearestBeat(seconds);
         if (other.isClear(beat)
             && !other.isSpike(beat)
-            && (nearest < 0 || Math.abs(lead.seconds(nearest) - seconds) > APART_SECONDS)) {
+            && (nearest < 0
+                || Math.abs(lead.seconds(nearest) - seconds) > MIN_SEPARATE_BEAT_SECONDS)) {
           costs[(int) seconds] += MISSED_COST / (leads.size() - 1);
         }
       }
@@ -95,7 +96,7 @@ final class LeadChoice {
     for (int second = 0; second < leadPerSecond.length; second++) {
       for (int lead = 0; lead < totals.length; lead++) {
         if (second > 0) {
-          double changed = totals[leadPerSecond[second - 1]][second - 1] + CHANGE_COST;
+          double changed = totals[leadPerSecond[second - 1]][second - 1] + SWITCH_COST;
           totals[lead][second] += Math.min(totals[lead][second - 1], changed);
         }
         if (totals[lead][second] < totals[leadPerSecond[second]][second]) {
@@ -105,7 +106,7 @@ final class LeadChoice {
     }
     for (int second = leadPerSecond.length - 2; second >= 0; second--) {
       if (totals[leadPerSecond[second + 1]][second]
-          <= totals[leadPerSecond[second]][second] + CHANGE_COST) {
+          <= totals[leadPerSecond[second]][second] + SWITCH_COST) {
         leadPerSecond[second] = leadPerSecond[second + 1];
       }
     }
@@ -117,7 +118,7 @@ final class LeadChoice {
   private List<Chosen> collectBeats(int[] leadPerSecond) {
     List<Chosen> all = new ArrayList<>();
     for (int lead = 0; lead < leads.size(); lead++) {
-      for (int beat = 0; beat < leads.get(lead).beats(); beat++) {
+      for (int beat = 0; beat < leads.get(lead).beatCount(); beat++) {
         double seconds = leads.get(lead).seconds(beat);
         int soon = Math.min((int) (seconds + Lead.SAME_BEAT_SECONDS), leadPerSecond.length - 1);
         if ((leadPerSecond[(int) seconds] == lead || leadPerSecond[soon] == lead)
@@ -139,16 +140,17 @@ final class LeadChoice {
 
   /// Fills unusually long intervals with beats from low-noise leads, and removes artefacts.
   private List<Chosen> corrected(List<Chosen> beats) {
-    double[] usual =
-        BeatDetector.usualIntervals(beats.stream().mapToDouble(Chosen::seconds).toArray());
+    double[] typicalIntervals =
+        BeatDetector.typicalIntervals(beats.stream().mapToDouble(Chosen::seconds).toArray());
     List<Chosen> kept = new ArrayList<>(List.of(beats.getFirst()));
     for (int i = 1; i < beats.size(); i++) {
       Chosen beat = beats.get(i);
       double before = kept.getLast().seconds;
       boolean extra =
           i + 1 < beats.size()
-              && beats.get(i + 1).seconds - before < MAX_COMPLETE_INTERVAL_RATIO * usual[i];
-      if (beat.seconds - before > LONG_INTERVAL_RATIO * usual[i]) {
+              && beats.get(i + 1).seconds - before
+                  < MAX_COMPLETE_INTERVAL_RATIO * typicalIntervals[i];
+      if (beat.seconds - before > LONG_INTERVAL_RATIO * typicalIntervals[i]) {
         fillPause(kept, beat.seconds);
       }
       if (!isArtefact(beat, extra)) {
@@ -162,11 +164,11 @@ final class LeadChoice {
   private void fillPause(List<Chosen> beats, double untilSeconds) {
     for (int index = 0; index < leads.size(); index++) {
       Lead lead = leads.get(index);
-      for (int beat = Math.max(0, lead.nearest(beats.getLast().seconds));
-          beat < lead.beats() && lead.seconds(beat) < untilSeconds - APART_SECONDS;
+      for (int beat = Math.max(0, lead.nearestBeat(beats.getLast().seconds));
+          beat < lead.beatCount() && lead.seconds(beat) < untilSeconds - MIN_SEPARATE_BEAT_SECONDS;
           beat++) {
         double seconds = lead.seconds(beat);
-        if (seconds > beats.getLast().seconds + APART_SECONDS
+        if (seconds > beats.getLast().seconds + MIN_SEPARATE_BEAT_SECONDS
             && lead.isClear(beat)
             && lead.noise(seconds) < MAX_CORRECTING_LEAD_NOISE) {
           beats.add(new Chosen(index, beat, seconds));
@@ -189,7 +191,7 @@ final class LeadChoice {
     for (int index = 0; index < leads.size(); index++) {
       Lead other = leads.get(index);
       if (index != beat.lead && other.noise(beat.seconds) < 2 * MAX_CORRECTING_LEAD_NOISE) {
-        votes += other.match(beat.seconds) < 0 ? 1 : -1;
+        votes += other.matchingBeat(beat.seconds) < 0 ? 1 : -1;
       }
     }
     return votes > 0 || own.noise(beat.seconds) > ARTEFACT_NOISE;

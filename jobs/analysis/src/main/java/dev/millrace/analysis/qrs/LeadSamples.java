@@ -55,7 +55,7 @@ final class LeadSamples {
   }
 
   /// Returns the mean of the unfiltered samples in the 20 ms centred on `seconds`.
-  double smooth(double seconds) {
+  double smoothedAt(double seconds) {
     int from = index(seconds - SMOOTH_SECONDS / 2);
     int to = index(seconds + SMOOTH_SECONDS / 2);
     double sum = 0;
@@ -81,7 +81,7 @@ final class LeadSamples {
   }
 
   /// Returns the peak-to-peak amplitude within a time range.
-  double range(double fromSeconds, double toSeconds) {
+  double peakToPeak(double fromSeconds, double toSeconds) {
     double low = Double.POSITIVE_INFINITY;
     double high = Double.NEGATIVE_INFINITY;
     for (int i = index(fromSeconds), last = index(toSeconds); i <= last; i++) {

@@ -37,7 +37,7 @@ public final class Medians {
   /// Returns, for each value, the median of the `length` values that end with it or of those that
   /// begin with it, whichever is lower. This follows a sudden change at once, and ignores a short
   /// rise.
-  static double[] lowerSide(double[] values, int length) {
+  static double[] lowerOfMediansBeforeAndAfter(double[] values, int length) {
     double[] from = moving(values, 0, length);
     double[] medians = new double[values.length];
     Arrays.setAll(medians, i -> Math.min(from[i], from[Math.max(0, i - length + 1)]));

@@ -28,21 +28,21 @@ final class Morphology {
   private static final int MAX_MODEL_BEATS = 15;
 
   /// A beat can serve as a model if its interval is at least this fraction of the usual one.
-  private static final double ON_TIME = 0.97;
+  private static final double MIN_ON_TIME_RATIO = 0.97;
 
   private static final int MEAN_BEATS = 6;
 
   /// A beat is not a model if the next interval is longer by this factor.
-  private static final double BEFORE_PAUSE = 1.2;
+  private static final double PAUSE_RATIO = 1.2;
 
   /// A beat has an unusual shape if its distance from the template exceeds `OTHER_DISTANCE`, and
   /// also the following multiples of the models' scatter and of the noise.
-  private static final double OTHER_DISTANCE = BeatTemplate.OTHER_DISTANCE;
+  private static final double OTHER_DISTANCE = BeatTemplate.MAX_SAME_KIND_DISTANCE;
 
   private static final double TIMES_SCATTER = 2.5;
   private static final double TIMES_NOISE = 2.5;
   private static final double MIN_SCATTER = 0.1;
-  private static final double SPIKE_DOUBT = 0.1;
+  private static final double UNCERTAINTY_PER_ARTEFACT = 0.1;
 
   /// The deviation of a ventricular beat when there is no normal beat to measure it against.
   private static final double ASSUMED_DEVIATION = 2;
@@ -56,18 +56,18 @@ final class Morphology {
   private static final double SHIFT_SECONDS = 0.06;
 
   /// The share of the leads that must show the spike of a pacemaker.
-  private static final double SPIKE_LEADS = 0.25;
+  private static final double MIN_PACED_LEAD_SHARE = 0.25;
 
-  /// A beat is poor if its correlation with similar beats is below `MIN_LIKENESS`, or if the noise
-  /// around it exceeds `MAX_NOISE`. It is reported as noisy if most of the beats around it are
-  /// poor.
+  /// A beat is poor if its correlation with similar beats is below `MIN_SIMILARITY`, or if the
+  /// noise around it exceeds `MAX_NOISE`. It is reported as noisy if most of the beats around it
+  /// are poor.
   private static final double MAX_NOISE = 0.22;
 
-  private static final double MIN_LIKENESS = 0.85;
+  private static final double MIN_SIMILARITY = 0.85;
   private static final int NOISE_REACH = 3;
 
   /// If beats are this similar, the activity between them is tall P or T waves instead of noise.
-  private static final double CLEAN_LIKENESS = 0.97;
+  private static final double CLEAN_SIMILARITY = 0.97;
 
   private final List<Lead> leads;
   private final List<Chosen> beats;
@@ -90,7 +90,8 @@ final class Morphology {
 
   /// Measures the beats of a block that begins at `startSeconds`.
   ///
-  /// @param lastNormal the latest normal beat template for each lead index, which this call updates
+  /// @param lastNormalTemplates the latest normal beat template for each lead index, which this
+  ///   call updates
   static List<Qrs> measure(
       List<Lead> leads,
       List<Chosen> beats,
@@ -123,8 +124,8 @@ final class Morphology {
   }
 
   private static double secondsIn(Lead lead, Chosen beat) {
-    int own = lead.match(beat.seconds());
-    return own < 0 ? beat.seconds() : lead.seconds(own);
+    int matchingBeat = lead.matchingBeat(beat.seconds());
+    return matchingBeat < 0 ? beat.seconds() : lead.seconds(matchingBeat);
   }
 
   /// Compares all beats with their templates in one lead, and returns the lead's latest template of
@@ -133,7 +134,7 @@ final class Morphology {
   /// @param earlier the lead's normal template from an earlier block, if any
   private @Nullable BeatTemplate compareIn(Lead lead, @Nullable BeatTemplate earlier) {
     double[] times = beats.stream().mapToDouble(beat -> secondsIn(lead, beat)).toArray();
-    BeatTemplate ofBlock = template(lead, times, models(0, times.length, 0));
+    BeatTemplate blockTemplate = template(lead, times, models(0, times.length, 0));
     List<BeatTemplate> groups =
         IntStream.iterate(0, start -> start < times.length, start -> start + GROUP_BEATS)
             .mapToObj(start ->
@@ -145,35 +146,35 @@ final class Morphology {
             ? slowest(lead, times)
             : Optional.empty();
     for (int start = 0; start < times.length; start += GROUP_BEATS) {
-      BeatTemplate own = groups.get(start / GROUP_BEATS);
-      List<BeatTemplate> known =
-          own.mayBeWideTachycardia()
+      BeatTemplate groupTemplate = groups.get(start / GROUP_BEATS);
+      List<BeatTemplate> normalTemplates =
+          groupTemplate.mayBeWideTachycardia()
               ? Stream.concat(Stream.ofNullable(latest), slowest.stream()).toList()
               : List.of();
       // A bundle branch block has the same wide shape at a normal rate.
-      boolean matchesNormalShape = known.stream().anyMatch(own::resembles);
+      boolean matchesNormalShape = normalTemplates.stream().anyMatch(groupTemplate::resembles);
       Optional<BeatTemplate> normal =
-          Stream.concat(Stream.of(ofBlock), known.stream())
-              .filter(own::isVentricularComparedTo)
+          Stream.concat(Stream.of(blockTemplate), normalTemplates.stream())
+              .filter(groupTemplate::isVentricularComparedTo)
               .findFirst();
       int end = Math.min(start + GROUP_BEATS, times.length);
       boolean byWidth =
           normal.isEmpty()
               && !matchesNormalShape
-              && own.isWideTachycardia()
+              && groupTemplate.isWideTachycardia()
               && isSteady(end)
-              && !own.isConducted(groups);
+              && !groupTemplate.isConducted(groups);
       for (int i = start; i < end; i++) {
-        compare(lead, i, times[i], normal.orElse(own), byWidth);
+        compare(lead, i, times[i], normal.orElse(groupTemplate), byWidth);
       }
-      if (byWidth || (normal.isPresent() && own.mayBeWideTachycardia())) {
+      if (byWidth || (normal.isPresent() && groupTemplate.mayBeWideTachycardia())) {
         // The first and last beats of the run may be a minority in the adjacent groups.
         inWideTachycardia.set(Math.max(0, start - GROUP_BEATS), end + GROUP_BEATS);
         latest = normal.orElse(latest);
       } else if (normal.isEmpty()
-          && own.isUniform()
-          && (matchesNormalShape || !own.isWideTachycardia())) {
-        latest = own;
+          && groupTemplate.isUniform()
+          && (matchesNormalShape || !groupTemplate.isWideTachycardia())) {
+        latest = groupTemplate;
       }
     }
     return latest;
@@ -193,7 +194,7 @@ final class Morphology {
     double uncertainty =
         Math.max(MIN_SCATTER, template.scatter())
             + lead.noise(seconds)
-            + SPIKE_DOUBT * lead.spikesNear(seconds);
+            + UNCERTAINTY_PER_ARTEFACT * lead.spikesNear(seconds);
     double weight = 1 / (uncertainty * uncertainty * uncertainty);
     double distance = distance(lead.samples, seconds, template.shape());
     weights[beat] += weight;
@@ -205,17 +206,18 @@ final class Morphology {
       pWaveCorrelation[beat] =
           Math.max(
               pWaveCorrelation[beat],
-              template.before().correlation(Shape.before(lead.samples, seconds)));
+              template.before().correlation(Shape.ofPWaveRegion(lead.samples, seconds)));
     }
   }
 
   private boolean isNarrowInAnyLead(Chosen beat) {
     return leads.stream()
         .anyMatch(lead -> {
-          int own = lead.match(beat.seconds());
-          return own >= 0
-              && lead.isClear(own)
-              && Shape.at(lead.samples, lead.seconds(own)).hertz() > BeatTemplate.NARROW_HERTZ;
+          int matchingBeat = lead.matchingBeat(beat.seconds());
+          return matchingBeat >= 0
+              && lead.isClear(matchingBeat)
+              && Shape.at(lead.samples, lead.seconds(matchingBeat)).equivalentHertz()
+                  > BeatTemplate.NARROW_HERTZ;
         });
   }
 
@@ -257,8 +259,8 @@ final class Morphology {
     int[] onTime = new int[to - from];
     int count = 0;
     for (int i = Math.max(1, from); i < Math.min(to, beats.size()); i++) {
-      boolean beforePause = i + 1 < beats.size() && intervals[i + 1] > BEFORE_PAUSE * intervals[i];
-      if (intervals[i] >= ON_TIME * usualIntervals[i] && !beforePause) {
+      boolean beforePause = i + 1 < beats.size() && intervals[i + 1] > PAUSE_RATIO * intervals[i];
+      if (intervals[i] >= MIN_ON_TIME_RATIO * usualIntervals[i] && !beforePause) {
         onTime[count++] = i;
       }
     }
@@ -302,9 +304,9 @@ final class Morphology {
 
   private boolean isPoor(Chosen beat) {
     Lead lead = leads.get(beat.lead());
-    return lead.similarity(beat.beat()) < MIN_LIKENESS
+    return lead.similarity(beat.beat()) < MIN_SIMILARITY
         || (lead.noise(beat.seconds()) > MAX_NOISE
-            && lead.similarity(beat.beat()) < CLEAN_LIKENESS);
+            && lead.similarity(beat.beat()) < CLEAN_SIMILARITY);
   }
 
   private Qrs.Pacing pacing(Chosen beat) {
@@ -312,10 +314,10 @@ final class Morphology {
     for (Lead lead : leads) {
       spikes += PacingSpikes.precedesBeat(lead.samples, secondsIn(lead, beat)) ? 1 : 0;
     }
-    if (spikes >= SPIKE_LEADS * leads.size()) {
+    if (spikes >= MIN_PACED_LEAD_SHARE * leads.size()) {
       return Qrs.Pacing.SPIKE;
     }
     Shape shape = Shape.at(leads.get(beat.lead()).samples, beat.seconds());
-    return shape.hertz() < BeatTemplate.WIDE_HERTZ ? Qrs.Pacing.WIDE : Qrs.Pacing.NONE;
+    return shape.equivalentHertz() < BeatTemplate.WIDE_HERTZ ? Qrs.Pacing.WIDE : Qrs.Pacing.NONE;
   }
 }

@@ -27,7 +27,7 @@ final class Oscillations {
   private static final double MAX_QUIET_NOISE = 0.15;
 
   /// To save time, the signal is subsampled to about this many samples per second.
-  private static final double USED_HERTZ = 60;
+  private static final double SUBSAMPLED_HERTZ = 60;
 
   record Span(double fromSeconds, double toSeconds) {}
 
@@ -75,7 +75,7 @@ final class Oscillations {
   /// Whether a lead has a distinct beat near this time, on a quiet baseline and at a rate too slow
   /// for an oscillation.
   private static boolean showsBeats(Lead lead, double seconds) {
-    int beat = lead.nearest(seconds);
+    int beat = lead.nearestBeat(seconds);
     return beat > 0
         && lead.isClear(beat)
         && lead.noise(seconds) < MAX_QUIET_NOISE
@@ -87,7 +87,7 @@ final class Oscillations {
     double[] wave = samples.wave;
     int from = samples.index(fromSeconds);
     int to = samples.index(fromSeconds + WINDOW_SECONDS);
-    int stride = Math.max(1, (int) (samples.hertz / USED_HERTZ));
+    int stride = Math.max(1, (int) (samples.hertz / SUBSAMPLED_HERTZ));
     double sizes = 0;
     double slopes = 0;
     for (int i = from; i < to; i += stride) {
@@ -100,11 +100,11 @@ final class Oscillations {
     }
     int half = (int) Math.round(samples.hertz / hertz / 2);
     double residual = 0;
-    double whole = 0;
+    double total = 0;
     for (int i = from + half; i < to; i += stride) {
       residual += Math.abs(wave[i] + wave[i - half]);
-      whole += Math.abs(wave[i]) + Math.abs(wave[i - half]);
+      total += Math.abs(wave[i]) + Math.abs(wave[i - half]);
     }
-    return residual / whole;
+    return residual / total;
   }
 }

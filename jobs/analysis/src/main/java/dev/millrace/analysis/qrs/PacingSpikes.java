@@ -29,33 +29,37 @@ final class PacingSpikes {
   private PacingSpikes() {}
 
   static boolean precedesBeat(LeadSamples samples, double seconds) {
-    int reach = (int) Math.max(1, HALF_WIDTH_SECONDS * samples.hertz);
+    int halfWidth = (int) Math.max(1, HALF_WIDTH_SECONDS * samples.hertz);
     int from = samples.index(seconds - EARLIEST_SECONDS);
     int to = samples.index(seconds - LATEST_SECONDS);
     int end = samples.index(seconds + BEAT_SECONDS);
-    if (samples.hertz < MIN_HERTZ || from < 4 * reach || end + reach >= samples.samples.length) {
+    if (samples.hertz < MIN_HERTZ
+        || from < 4 * halfWidth
+        || end + halfWidth >= samples.samples.length) {
       return false;
     }
     int peak = from;
     double height = 0;
     double sum = 0;
     for (int i = from; i <= to; i++) {
-      double bend = bend(samples.samples, i, reach);
+      double bend = bend(samples.samples, i, halfWidth);
       sum += bend;
       if (bend > height) {
         height = bend;
         peak = i;
       }
     }
-    if (height <= TIMES_NOISE * sum / (to - from + 1) || !isImpulse(samples.samples, peak, reach)) {
+    if (height <= TIMES_NOISE * sum / (to - from + 1)
+        || !isImpulse(samples.samples, peak, halfWidth)) {
       return false;
     }
-    for (int i = peak + 4 * reach; i <= end; i++) {
-      if (height < TIMES_BEAT * bend(samples.samples, i, reach)) {
+    for (int i = peak + 4 * halfWidth; i <= end; i++) {
+      if (height < TIMES_BEAT * bend(samples.samples, i, halfWidth)) {
         return false;
       }
     }
-    return height > SHARE_OF_BEAT * samples.range(seconds - BEAT_SECONDS, seconds + BEAT_SECONDS);
+    return height
+        > SHARE_OF_BEAT * samples.peakToPeak(seconds - BEAT_SECONDS, seconds + BEAT_SECONDS);
   }
 
   /// Whether a peak is a narrow impulse. The bend of an ordinary wave grows steeply when it is

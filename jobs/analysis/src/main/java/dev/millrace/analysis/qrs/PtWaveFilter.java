@@ -39,16 +39,16 @@ final class PtWaveFilter {
   /// the beat's strength.
   private static final double MAX_BACKGROUND_RATIO = 0.1;
 
-  /// Minimum heights as fractions of a beat's height: `OWN_T` for its own T wave, and
-  /// `SMALLEST_BEAT` for a following wave to be a beat.
-  private static final double OWN_T = 0.08;
+  /// Minimum heights as fractions of a beat's height: `MIN_OWN_T_HEIGHT_RATIO` for its own T wave,
+  /// and `MIN_BEAT_HEIGHT_RATIO` for a following wave to be a beat.
+  private static final double MIN_OWN_T_HEIGHT_RATIO = 0.08;
 
-  private static final double SMALLEST_BEAT = 0.5;
+  private static final double MIN_BEAT_HEIGHT_RATIO = 0.5;
 
   /// A T wave must be taller than this fraction of its beat's height.
-  private static final double SMALLEST_T = 0.15;
+  private static final double MIN_T_HEIGHT_RATIO = 0.15;
 
-  private static final double AS_TALL = 0.7;
+  private static final double SIMILAR_HEIGHT_RATIO = 0.7;
 
   private static final double SAME_DISTANCE_SECONDS = 0.025;
 
@@ -61,7 +61,7 @@ final class PtWaveFilter {
 
   /// To count as the same kind of wave, two shapes must also be closer than this fraction of the
   /// shape distance between the companion and its beat.
-  private static final double OWN_KIND = 0.7;
+  private static final double SAME_KIND_DISTANCE_RATIO = 0.7;
 
   /// A companion has at most `MAX_SHARPNESS_RATIO` times its beat's sharpness, and at most
   /// `MAX_PROMINENCE_RATIO` times its prominence (see `isBlunter`).
@@ -79,11 +79,11 @@ final class PtWaveFilter {
 
   /// A companion that follows its beat by more than `NEAR_SECONDS` may be an early beat if its
   /// sharpness exceeds this fraction of the beat's.
-  private static final double DOUBTFUL = 0.4;
+  private static final double EARLY_BEAT_SHARPNESS_RATIO = 0.4;
 
   /// A companion that follows its beat within `NEAR_SECONDS`, where a T wave usually is, may be an
   /// early beat if its sharpness exceeds this fraction of the beat's.
-  private static final double DOUBTFUL_NEAR = 0.7;
+  private static final double NEAR_EARLY_BEAT_SHARPNESS_RATIO = 0.7;
 
   private final LeadSamples samples;
   private final NavigableSet<Double> beatsBeforeDoubtfulWaves = new TreeSet<>();
@@ -121,12 +121,15 @@ final class PtWaveFilter {
     double distance = wave.seconds() - beat.seconds();
     return distance > 0
         && wave.sharpness()
-            > (distance > NEAR_SECONDS ? DOUBTFUL : DOUBTFUL_NEAR) * beat.sharpness()
-        && height(wave) > SMALLEST_BEAT * height(beat);
+            > (distance > NEAR_SECONDS
+                    ? EARLY_BEAT_SHARPNESS_RATIO
+                    : NEAR_EARLY_BEAT_SHARPNESS_RATIO)
+                * beat.sharpness()
+        && height(wave) > MIN_BEAT_HEIGHT_RATIO * height(beat);
   }
 
   /// Whether a wave that may be an early beat was removed after the beat at about this time.
-  boolean precedesDoubtful(double seconds) {
+  boolean precedesPossibleEarlyBeat(double seconds) {
     return !beatsBeforeDoubtfulWaves
         .subSet(seconds - Lead.SAME_BEAT_SECONDS, seconds + Lead.SAME_BEAT_SECONDS)
         .isEmpty();
@@ -150,20 +153,21 @@ final class PtWaveFilter {
     double seconds = wave.seconds();
     double base = samples.at(seconds + T_FROM_SECONDS);
     double height = samples.at(seconds) - base;
-    if (height(wave) > SMALLEST_BEAT * height(beat) && isComplexAfter(wave, beat)) {
+    if (height(wave) > MIN_BEAT_HEIGHT_RATIO * height(beat) && isComplexAfter(wave, beat)) {
       return true;
     }
     for (double after = OPPOSITE_FROM_SECONDS;
         after < OPPOSITE_TO_SECONDS;
         after += SAME_DISTANCE_SECONDS) {
       double value = samples.at(seconds + after);
-      if (!((base - value) / height > SMALLEST_T
-          && (samples.at(seconds + FAR_SECONDS) - value) / height > SMALLEST_T)) {
+      if (!((base - value) / height > MIN_T_HEIGHT_RATIO
+          && (samples.at(seconds + FAR_SECONDS) - value) / height > MIN_T_HEIGHT_RATIO)) {
         return false;
       }
     }
-    return Math.abs(height) > AS_TALL * height(beat)
-        && Math.abs(samples.at(seconds + FAR_SECONDS) - base) < SMALLEST_T * Math.abs(height);
+    return Math.abs(height) > SIMILAR_HEIGHT_RATIO * height(beat)
+        && Math.abs(samples.at(seconds + FAR_SECONDS) - base)
+            < MIN_T_HEIGHT_RATIO * Math.abs(height);
   }
 
   /// Whether a wave is a QRS complex, and can't be the T wave of the beat before it. Either it
@@ -173,18 +177,26 @@ final class PtWaveFilter {
     double at = wave.seconds();
     return at - beat.seconds() >= AFTER_T_SECONDS
         && wave.background() < MAX_BACKGROUND_RATIO * beat.strength()
-        && (swingsBack(wave, samples.smooth(beat.seconds() - ONSET_SECONDS))
-            || (bulges(beat.seconds() + T_FROM_SECONDS, at - ONSET_SECONDS, OWN_T * height(beat))
-                && bulges(at + T_FROM_SECONDS, at + T_END_SECONDS, OWN_T / 2 * height(wave))));
+        && (swingsBack(wave, samples.smoothedAt(beat.seconds() - ONSET_SECONDS))
+            || (bulges(
+                    beat.seconds() + T_FROM_SECONDS,
+                    at - ONSET_SECONDS,
+                    MIN_OWN_T_HEIGHT_RATIO * height(beat))
+                && bulges(
+                    at + T_FROM_SECONDS,
+                    at + T_END_SECONDS,
+                    MIN_OWN_T_HEIGHT_RATIO / 2 * height(wave))));
   }
 
   /// Whether the trace crosses the baseline soon after a wave, and returns.
   private boolean swingsBack(Candidate wave, double baseline) {
-    double level = samples.smooth(wave.seconds() + OPPOSITE_FROM_SECONDS - SAME_DISTANCE_SECONDS);
-    double height = samples.smooth(wave.seconds()) - level;
+    double level =
+        samples.smoothedAt(wave.seconds() + OPPOSITE_FROM_SECONDS - SAME_DISTANCE_SECONDS);
+    double height = samples.smoothedAt(wave.seconds()) - level;
     for (double after = 0; after < T_FROM_SECONDS; after += SAME_DISTANCE_SECONDS / 2) {
-      double value = samples.smooth(wave.seconds() + after);
-      if ((level - value) / height > SMALLEST_T && (baseline - value) / height > OWN_T) {
+      double value = samples.smoothedAt(wave.seconds() + after);
+      if ((level - value) / height > MIN_T_HEIGHT_RATIO
+          && (baseline - value) / height > MIN_OWN_T_HEIGHT_RATIO) {
         return true;
       }
     }
@@ -195,10 +207,10 @@ final class PtWaveFilter {
   /// at `from` and `to`. The foot of a broad wave also lies below that line, so the signal must
   /// depart as far from its starting level too.
   private boolean bulges(double from, double to, double minBulge) {
-    double first = samples.smooth(from);
-    double slope = (samples.smooth(to) - first) / (to - from);
+    double first = samples.smoothedAt(from);
+    double slope = (samples.smoothedAt(to) - first) / (to - from);
     for (double at = from; at < to; at += SAME_DISTANCE_SECONDS / 2) {
-      double value = samples.smooth(at);
+      double value = samples.smoothedAt(at);
       double bulge = value - first - slope * (at - from);
       if (Math.abs(bulge) > minBulge && Math.signum(bulge) * (value - first) > minBulge) {
         return true;
@@ -208,7 +220,7 @@ final class PtWaveFilter {
   }
 
   private double height(Candidate wave) {
-    return samples.range(wave.seconds() - T_FROM_SECONDS, wave.seconds() + T_FROM_SECONDS);
+    return samples.peakToPeak(wave.seconds() - T_FROM_SECONDS, wave.seconds() + T_FROM_SECONDS);
   }
 
   /// Whether the wave at `index` is a companion of the beat at `neighbour`: it is close to the
@@ -242,7 +254,8 @@ final class PtWaveFilter {
 
   private boolean lacksTWave(Candidate wave) {
     double at = wave.seconds();
-    return samples.range(at + T_FROM_SECONDS, at + T_TO_SECONDS) < SMALLEST_T * height(wave);
+    return samples.peakToPeak(at + T_FROM_SECONDS, at + T_TO_SECONDS)
+        < MIN_T_HEIGHT_RATIO * height(wave);
   }
 
   /// Whether most waves like the one at `index` have a similar partner at the same distance,
@@ -251,7 +264,9 @@ final class PtWaveFilter {
     Candidate wave = waves.get(index);
     double distance = partner.seconds() - wave.seconds();
     double same =
-        Math.min(MAX_SAME_SHAPE_DISTANCE, OWN_KIND * wave.shape().distance(partner.shape()));
+        Math.min(
+            MAX_SAME_SHAPE_DISTANCE,
+            SAME_KIND_DISTANCE_RATIO * wave.shape().distance(partner.shape()));
     int alike = 0;
     int accompanied = 0;
     for (int i = Math.max(0, index - NEARBY_WAVES);

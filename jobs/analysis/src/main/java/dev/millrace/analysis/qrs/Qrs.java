@@ -33,7 +33,7 @@ public record Qrs(
   }
 
   /// A beat of which only the timing is known.
-  public static Qrs timed(double seconds, double intervalSeconds) {
+  public static Qrs withTimingOnly(double seconds, double intervalSeconds) {
     return new Qrs(seconds, 0, intervalSeconds, 0, Double.NaN, false, Pacing.NONE, false);
   }
 

@@ -22,7 +22,7 @@ public final class QrsFinder {
     void beat(Qrs beat);
 
     /// Notes that a wave after the last beat was taken for its T wave, but may be an early beat.
-    default void doubtfulWave() {}
+    default void possibleEarlyBeat() {}
 
     /// Notes a stretch in which no beats can be found.
     ///

@@ -45,7 +45,7 @@ final class Shape {
 
   /// The region where a beat's P wave would be. Its linear slope is removed, because the filter
   /// introduces one before every beat.
-  static Shape before(LeadSamples samples, double seconds) {
+  static Shape ofPWaveRegion(LeadSamples samples, double seconds) {
     return withoutSlope(samples.points(seconds - P_WAVE_SECONDS, STEP_SECONDS, POINTS));
   }
 
@@ -53,7 +53,8 @@ final class Shape {
   /// removed. Unlike a filtered shape, it isn't distorted by a nearby beat.
   static Shape unfiltered(LeadSamples samples, double seconds, double widthSeconds) {
     double[] points = new double[POINTS];
-    Arrays.setAll(points, i -> samples.smooth(seconds + widthSeconds * (i / (POINTS - 1.0) - 0.5)));
+    Arrays.setAll(
+        points, i -> samples.smoothedAt(seconds + widthSeconds * (i / (POINTS - 1.0) - 0.5)));
     return withoutSlope(points);
   }
 
@@ -117,7 +118,7 @@ final class Shape {
   }
 
   /// The frequency of a sine wave with equally steep slopes. It is low for a wide wave.
-  double hertz() {
+  double equivalentHertz() {
     double squares = 0;
     for (int i = 1; i < POINTS; i++) {
       squares += (points[i] - points[i - 1]) * (points[i] - points[i - 1]);

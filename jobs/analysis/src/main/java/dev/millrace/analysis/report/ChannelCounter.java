@@ -67,19 +67,19 @@ public final class ChannelCounter {
     sum = next;
   }
 
-  public void missing(long values) {
+  public void countMissing(long values) {
     missing += values;
   }
 
-  public void dropped() {
+  public void countDropped() {
     dropped++;
   }
 
-  public void flagged() {
+  public void countFlagged() {
     flagged++;
   }
 
-  public Report.Channel channel() {
+  public Report.Channel statistics() {
     return new Report.Channel(
         unit, count, missing, dropped, flagged, ifAny(min), ifAny(max), ifAny(sum / count));
   }

@@ -22,10 +22,10 @@ public final class Findings {
   private final Map<String, ChannelCounter> channels = new LinkedHashMap<>();
   private final List<Report.Person> persons = new ArrayList<>();
   private final List<Report.Chart> charts = new ArrayList<>();
-  private final Map<String, Report.Sign> derived = new LinkedHashMap<>();
+  private final Map<String, Report.Sign> derivedVitalSigns = new LinkedHashMap<>();
 
   /// Records rejected rows that have abnormal values, and so might have changed the outcome.
-  private final List<Report.SetAside> setAside = new ArrayList<>();
+  private final List<Report.SetAside> abnormalRejectedRows = new ArrayList<>();
 
   private Template.Setting setting = Template.Setting.WARD;
   private boolean proposesTemplate = true;
@@ -39,20 +39,20 @@ public final class Findings {
   private Optional<ScriptReport> script = Optional.empty();
 
   /// Counts kept rows. In a signal file, a row consists of the samples of all channels at one time.
-  public void kept(long rows) {
+  public void countKept(long rows) {
     kept += rows;
   }
 
-  public void duplicates(long rows) {
+  public void countDuplicates(long rows) {
     duplicates += rows;
   }
 
-  public void rejected(long rows) {
+  public void countRejected(long rows) {
     rejected += rows;
   }
 
   /// Counts rows that are rejected because they contradict a kept one.
-  public void conflicts(long rows) {
+  public void countConflicts(long rows) {
     conflicts += rows;
     rejected += rows;
   }
@@ -90,18 +90,18 @@ public final class Findings {
     start = Optional.of(dateAndTime);
   }
 
-  public void person(Report.Person person) {
+  public void addPerson(Report.Person person) {
     persons.add(person);
   }
 
   /// Adds a vital sign that was derived from a waveform. A recording with waveforms has only one
   /// person.
   public void derived(String name, Report.Sign sign) {
-    derived.put(name, sign);
+    derivedVitalSigns.put(name, sign);
   }
 
   public void setAside(Report.SetAside rows) {
-    setAside.add(rows);
+    abnormalRejectedRows.add(rows);
   }
 
   public void setting(Template.Setting ofTemplate) {
@@ -136,7 +136,7 @@ public final class Findings {
     return "charts/" + index + ".levels";
   }
 
-  public void chart(Report.Chart chart) {
+  public void addChart(Report.Chart chart) {
     charts.add(chart);
   }
 
@@ -146,12 +146,14 @@ public final class Findings {
       String file, String template, Optional<String> failure, List<FormatQuestion> questions) {
     boolean succeeded = failure.isEmpty();
     Map<String, Report.Channel> channelStatistics = new LinkedHashMap<>();
-    channels.forEach((name, counter) -> channelStatistics.put(name, counter.channel()));
+    channels.forEach((name, counter) -> channelStatistics.put(name, counter.statistics()));
     List<Report.Person> all =
-        derived.isEmpty()
+        derivedVitalSigns.isEmpty()
             ? List.copyOf(persons)
-            : List.of((persons.isEmpty() ? Report.Person.NONE : persons.getFirst()).with(derived));
-    Set<String> known = Set.copyOf(personNames());
+            : List.of(
+                (persons.isEmpty() ? Report.Person.NONE : persons.getFirst())
+                    .withAddedSigns(derivedVitalSigns));
+    Set<String> reportedPersons = Set.copyOf(personNames());
     return new Report(
         1,
         file,
@@ -170,11 +172,11 @@ public final class Findings {
         succeeded ? ecg : Optional.empty(),
         succeeded ? List.copyOf(charts) : List.of(),
         Report.NOTICE,
-        Optional.of(Report.CHECKS),
+        Optional.of(Report.CHECKS_VERSION),
         script,
-        setAside.stream()
+        abnormalRejectedRows.stream()
             .map(rows ->
-                known.contains(rows.person())
+                reportedPersons.contains(rows.person())
                     ? rows
                     : new Report.SetAside("", rows.rows(), rows.line(), rows.values()))
             .toList(),

@@ -39,23 +39,23 @@ final class LikelySetting {
 
   private static Optional<Template.Setting> of(
       Report.Person person, Optional<EcgSummary> ecg, RecordingClock clock) {
-    Set<String> signs = person.signs().keySet();
-    if (signs.stream().anyMatch(BLOOD_PRESSURE_NAME.asMatchPredicate())) {
+    Set<String> vitalSigns = person.signs().keySet();
+    if (vitalSigns.stream().anyMatch(BLOOD_PRESSURE_NAME.asMatchPredicate())) {
       return Optional.of(Template.Setting.WARD);
     }
-    boolean hasPulse = ecg.isPresent() || signs.contains("HR") || signs.contains("PULSE");
+    boolean hasPulse = ecg.isPresent() || vitalSigns.contains("HR") || vitalSigns.contains("PULSE");
     double hours =
         ecg.flatMap(EcgSummary::quality)
                 .map(EcgSummary.Quality::seconds)
                 .or(person::seconds)
                 .orElse(0.0)
             / HOUR_SECONDS;
-    if (signs.contains("RESP") || hours < 3) {
+    if (vitalSigns.contains("RESP") || hours < 3) {
       return Optional.empty();
     }
     if (hours <= 13
-        && (hasPulse || signs.contains("SpO2"))
-        && BEDTIME.matcher(clock.rewrite(person.from().orElse("0"))).matches()) {
+        && (hasPulse || vitalSigns.contains("SpO2"))
+        && BEDTIME.matcher(clock.formatIfSeconds(person.from().orElse("0"))).matches()) {
       return Optional.of(Template.Setting.SLEEP);
     }
     boolean hasRestingRate =
@@ -65,7 +65,7 @@ final class LikelySetting {
                     .flatMap(name -> Stream.ofNullable(person.signs().get(name)))
                     .flatMap(sign -> sign.values().mean().stream()))
             .allMatch(mean -> mean <= EcgSummary.Run.FAST_RATE);
-    return hasPulse && hasRestingRate && hours >= 8 && !signs.contains("SpO2")
+    return hasPulse && hasRestingRate && hours >= 8 && !vitalSigns.contains("SpO2")
         ? Optional.of(Template.Setting.DAILY_LIFE)
         : Optional.empty();
   }

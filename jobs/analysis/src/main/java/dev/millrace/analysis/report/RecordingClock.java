@@ -36,7 +36,7 @@ public record RecordingClock(Optional<Temporal> start) {
   }
 
   /// Converts a number of seconds to the format of [#at]. Any other time is returned unchanged.
-  public String rewrite(String time) {
+  public String formatIfSeconds(String time) {
     return SECONDS.matcher(time).matches() ? at(Double.parseDouble(time)) : time;
   }
 

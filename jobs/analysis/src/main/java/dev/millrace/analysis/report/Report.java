@@ -55,12 +55,12 @@ public record Report(
     List<Warning> warningInfo) {
   /// The current version of the checks that decide whether a recording needs review. A report
   /// written for an earlier version is never given the outcome "nothing stands out".
-  public static final int CHECKS = 4;
+  public static final int CHECKS_VERSION = 4;
 
   public static final String FILE = "report.json";
 
   /// The phrase used in warnings with the code [Warning#INFERRED].
-  public static final String BY_VALUES = ", by its values";
+  public static final String INFERRED_BY_VALUES_PHRASE = ", by its values";
 
   /// The maximum size of a report.
   public static final int MAX_BYTES = 64 << 20;
@@ -137,7 +137,7 @@ public record Report(
             Optional.empty(),
             List.of());
 
-    Person with(Map<String, Sign> more) {
+    Person withAddedSigns(Map<String, Sign> more) {
       Map<String, Sign> all = new LinkedHashMap<>(signs);
       all.putAll(more);
       return new Person(
@@ -215,16 +215,16 @@ public record Report(
 
     /// Whether every episode beyond a limit is mild, but their total duration makes them a moderate
     /// finding.
-    public boolean addsUp(boolean low) {
+    public boolean mildEpisodesAddUpToModerate(boolean low) {
       return worstEpisodes.stream()
               .noneMatch(one -> one.low == low && one.severity != Severity.MILD)
-          && Episode.addUp(secondsBeyond(low), shareBeyond(low));
+          && Episode.isLongEnoughInTotal(secondsBeyond(low), shareBeyond(low));
     }
 
     /// Returns an episode with its severity raised to moderate, if the mild episodes beyond its
     /// limit add up to a moderate finding.
-    public Episode asJudged(Episode one) {
-      return addsUp(one.low)
+    public Episode withFindingSeverity(Episode one) {
+      return mildEpisodesAddUpToModerate(one.low)
           ? new Episode(
               Severity.MODERATE,
               one.low,
@@ -289,7 +289,7 @@ public record Report(
 
     /// Whether mild episodes need review when taken together: they last 15 minutes in total, or
     /// cover 5 % of the time.
-    public static boolean addUp(double seconds, double share) {
+    public static boolean isLongEnoughInTotal(double seconds, double share) {
       return seconds >= 900 || share >= 0.05;
     }
   }

@@ -38,7 +38,7 @@ public record ScriptReport(ObjectRef file, Optional<ObjectRef> environment, List
 
   /// Returns the result for a person or, if `person` is empty, for a recording that has only
   /// waveforms.
-  public Run of(Optional<Report.Person> person) {
+  public Run runFor(Optional<Report.Person> person) {
     String name = person.map(Report.Person::name).orElse("");
     return runs.stream()
         .filter(run -> run.person().equals(name))

@@ -85,7 +85,7 @@ public record Totals(
     public Totals totals() {
       List<Entry> done = entries.stream().filter(entry -> entry.failure().isEmpty()).toList();
       Map<String, Report.Channel> counted = new LinkedHashMap<>();
-      channels.forEach((name, counter) -> counted.put(name, counter.channel()));
+      channels.forEach((name, counter) -> counted.put(name, counter.statistics()));
       return new Totals(
           1,
           done.size(),

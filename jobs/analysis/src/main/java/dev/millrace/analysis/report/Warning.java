@@ -53,7 +53,7 @@ public record Warning(String code, String text, Map<String, String> details) {
 
   /// Derives the code of a warning from its text, for the reports of releases up to 0.6.0. These
   /// are the phrases that those releases wrote, so they must stay when a warning is reworded.
-  public static String codeOf(String text) {
+  public static String codeFromLegacyText(String text) {
     if (text.contains(" in all, first in line ")) {
       return COUNTED;
     }
@@ -78,6 +78,6 @@ public record Warning(String code, String text, Map<String, String> details) {
   /// keeps the outcomes of recordings the same.
   Warning printable(int maxChars) {
     String shown = Text.printable(text, maxChars);
-    return shown.equals(text) ? this : new Warning(codeOf(shown), shown);
+    return shown.equals(text) ? this : new Warning(codeFromLegacyText(shown), shown);
   }
 }

@@ -48,7 +48,7 @@ public final class Analyses {
             bucket,
             new ObjectKey(path),
             inputs,
-            TemplateJson.argument(template),
+            TemplateJson.toJobArgument(template),
             Optional.of(volunteers).filter(VolunteerUse::wanted)));
   }
 
@@ -71,7 +71,7 @@ public final class Analyses {
       Optional<ObjectKey> path,
       JobOptions options) {
     return new Jobs.JobRequest(
-        AnalyseInstruction.program(TemplateJson.argument(template)),
+        AnalyseInstruction.program(TemplateJson.toJobArgument(template)),
         inputs.stream()
             .map(input -> new ObjectRef(input.bucket(), input.key(), input.version()))
             .toList(),
@@ -133,7 +133,7 @@ public final class Analyses {
 
   /// Whether the lab's script that ran for a report, or its software environment, has since been
   /// replaced or deleted.
-  public static boolean isStale(Files files, Report report) {
+  public static boolean hasScriptChanged(Files files, Report report) {
     return report.script().stream()
         .flatMap(script -> Stream.concat(Stream.of(script.file()), script.environment().stream()))
         .anyMatch(ran -> !isCurrent(files, ran));

@@ -67,7 +67,7 @@ public final class Recordings {
     /// @throws UnreadableTableException if the recording can't be analysed
     public TemplateProposal propose(Template given, Layout.Depth depth) {
       try {
-        return Signals.isMain(files.getFirst().name())
+        return Signals.isMainFile(files.getFirst().name())
             ? new TemplateProposal(given, List.of(), Optional.empty())
             : TemplateProposal.of(files.getFirst(), template(given), depth);
       } catch (IOException e) {
@@ -88,13 +88,13 @@ public final class Recordings {
 
   private record Other(String path, Supplier<Source> file) {}
 
-  private record Candidate(String place, String path, List<Source> files) {}
+  private record Candidate(String fullPath, String path, List<Source> files) {}
 
   /// Whether a file in a folder is taken for the main file of a recording.
-  public static boolean isMain(String fileName) {
+  public static boolean isMainFile(String fileName) {
     return !fileName.startsWith(".")
         && !fileName.startsWith("~$")
-        && (TableFile.isTable(fileName) || Signals.isMain(fileName));
+        && (TableFile.isTable(fileName) || Signals.isMainFile(fileName));
   }
 
   /// Returns the name of a recording, which is its path without file extensions.
@@ -106,7 +106,8 @@ public final class Recordings {
   public static List<String> mainFiles(Collection<String> paths) {
     Set<String> all = new HashSet<>(paths);
     return paths.stream()
-        .filter(path -> isMain(path.substring(path.lastIndexOf('/') + 1)) && !isResult(path, all))
+        .filter(path ->
+            isMainFile(path.substring(path.lastIndexOf('/') + 1)) && !isAnalysisOutput(path, all))
         .sorted()
         .toList();
   }
@@ -114,7 +115,7 @@ public final class Recordings {
   /// Whether an earlier analysis wrote this file. That applies to all files and charts of a folder
   /// that has both a report and `rejects.csv`. In a folder that has a report but no `rejects.csv`,
   /// it applies only to the report and the cohort table.
-  private static boolean isResult(String path, Set<String> all) {
+  private static boolean isAnalysisOutput(String path, Set<String> all) {
     String folder = path.replaceFirst("(?:charts/\\d+\\.levels|[^/]*)$", "");
     return all.contains(folder + Report.FILE)
         && (all.contains(folder + "rejects.csv")
@@ -130,27 +131,27 @@ public final class Recordings {
     Set<String> all = new HashSet<>(paths);
     mainFiles(paths).forEach(path -> add(folder + path, path, open.apply(path)));
     paths.stream()
-        .filter(path -> !isResult(path, all))
+        .filter(path -> !isAnalysisOutput(path, all))
         .forEach(path -> addOther(folder + path, path, () -> open.apply(path).main()));
   }
 
   /// Remembers a file to report as left out, unless it turns out to belong to a recording.
-  public void addOther(String place, String path, Supplier<Source> file) {
-    others.put(place, new Other(path, file));
+  public void addOther(String fullPath, String path, Supplier<Source> file) {
+    others.put(fullPath, new Other(path, file));
   }
 
   /// The paths of the files that belong to no recording, each with the reason.
   public Map<String, String> leftOut() {
     Set<String> parts = secondaryFiles();
     Map<String, String> reasons = new LinkedHashMap<>();
-    others.forEach((place, other) -> {
-      if (!candidates.containsKey(place) && !parts.contains(place)) {
+    others.forEach((fullPath, other) -> {
+      if (!candidates.containsKey(fullPath) && !parts.contains(fullPath)) {
         Optional<String> format =
-            reasons.size() < MAX_OPENED && OtherFormats.hasEnding(place)
-                ? OtherFormats.of(other.file().get())
+            reasons.size() < MAX_OPENED && OtherFormats.hasUnsupportedExtension(fullPath)
+                ? OtherFormats.detect(other.file().get())
                 : Optional.empty();
         reasons.put(
-            reasons.containsKey(other.path()) ? place : other.path(),
+            reasons.containsKey(other.path()) ? fullPath : other.path(),
             format
                 .map(name -> "Millrace does not read " + name)
                 .orElse("its name is not that of a recording"));
@@ -162,23 +163,23 @@ public final class Recordings {
   /// Adds a file as a recording. If it is the signal file (`.dat`) of a WFDB record, the record's
   /// header (`.hea`) is added instead.
   ///
-  /// @param place the file's full path, which must be unique
+  /// @param fullPath the file's full path, which must be unique
   /// @param path the file's path relative to the selected folder, or just its name
-  public void add(String place, String path, Recording recording) {
+  public void add(String fullPath, String path, Recording recording) {
     String name = recording.main().name();
     Optional<Source> header =
         name.endsWith(".dat") ? recording.sibling(nameOf(name) + ".hea") : Optional.empty();
     if (header.isPresent()) {
       add(
-          nameOf(place) + ".hea",
+          nameOf(fullPath) + ".hea",
           nameOf(path) + ".hea",
           new Recording(header.get(), recording.siblings()));
       return;
     }
     List<Source> files = new ArrayList<>(List.of(recording.main()));
     try {
-      if (Signals.isMain(name)) {
-        Signals.parts(recording).stream()
+      if (Signals.isMainFile(name)) {
+        Signals.companionFileNames(recording).stream()
             .distinct()
             .flatMap(part -> recording.sibling(part).stream())
             .forEach(files::add);
@@ -186,7 +187,7 @@ public final class Recordings {
     } catch (UnreadableTableException e) {
       // Ignore the error here. The recording's job will run into it too, and report it.
     }
-    candidates.putIfAbsent(place, new Candidate(place, path, files));
+    candidates.putIfAbsent(fullPath, new Candidate(fullPath, path, files));
   }
 
   /// Adds a stored file.
@@ -199,7 +200,7 @@ public final class Recordings {
   /// @param prefix empty, or with a final `/`
   public void addFolder(Files files, BucketName bucket, String prefix) {
     Map<String, StoredSource> byPath = new HashMap<>();
-    StoredSource.under(files, bucket, prefix)
+    StoredSource.listWithPrefix(files, bucket, prefix)
         .forEach(file -> byPath.put(file.ref().key().value().substring(prefix.length()), file));
     addFolder(
         bucket + "/" + prefix,
@@ -212,10 +213,10 @@ public final class Recordings {
 
   /// Returns the recordings, sorted by name. If names would collide, the file extensions are kept
   /// and, if that is not enough, so are the folders in which the paths differ.
-  public List<Found> found() {
+  public List<Found> list() {
     Set<String> parts = secondaryFiles();
     List<Candidate> mains =
-        candidates.values().stream().filter(one -> !parts.contains(one.place())).toList();
+        candidates.values().stream().filter(one -> !parts.contains(one.fullPath())).toList();
     Map<String, Integer> stems = new HashMap<>();
     Map<String, Integer> paths = new HashMap<>();
     for (Candidate one : mains) {
@@ -232,8 +233,8 @@ public final class Recordings {
               ? stem
               : paths.getOrDefault(one.path(), 0) == 1
                   ? one.path()
-                  : one.place().substring(sharedFolder(one, mains));
-      found.add(new Found(name, one.place(), one.files()));
+                  : one.fullPath().substring(commonFolderLength(one, mains));
+      found.add(new Found(name, one.fullPath(), one.files()));
     }
     found.sort(Comparator.comparing(Found::name));
     return found;
@@ -241,16 +242,16 @@ public final class Recordings {
 
   /// Returns the length of the common parent folder of all candidates that have the same relative
   /// path as `one`.
-  private static int sharedFolder(Candidate one, List<Candidate> all) {
+  private static int commonFolderLength(Candidate one, List<Candidate> all) {
     List<String> places =
         all.stream()
             .filter(other -> other.path().equals(one.path()))
-            .map(Candidate::place)
+            .map(Candidate::fullPath)
             .toList();
-    int end = one.place().lastIndexOf('/') + 1;
-    for (String place : places) {
-      while (!place.regionMatches(0, one.place(), 0, end)) {
-        end = one.place().lastIndexOf('/', end - 2) + 1;
+    int end = one.fullPath().lastIndexOf('/') + 1;
+    for (String fullPath : places) {
+      while (!fullPath.regionMatches(0, one.fullPath(), 0, end)) {
+        end = one.fullPath().lastIndexOf('/', end - 2) + 1;
       }
     }
     return end;
@@ -260,11 +261,11 @@ public final class Recordings {
   private Set<String> secondaryFiles() {
     Set<String> parts = new HashSet<>();
     for (Candidate one : candidates.values()) {
-      String folder = one.place().substring(0, one.place().lastIndexOf('/') + 1);
+      String folder = one.fullPath().substring(0, one.fullPath().lastIndexOf('/') + 1);
       one.files().stream()
           .skip(1)
           .map(part -> folder + part.name())
-          .filter(part -> !part.equals(one.place()))
+          .filter(part -> !part.equals(one.fullPath()))
           .forEach(parts::add);
     }
     return parts;

@@ -29,7 +29,7 @@ public record StoredSource(Files files, ObjectRef ref, long sizeBytes) implement
   }
 
   /// The current versions of all files whose keys begin with `prefix`.
-  public static List<StoredSource> under(Files files, BucketName bucket, String prefix) {
+  public static List<StoredSource> listWithPrefix(Files files, BucketName bucket, String prefix) {
     List<StoredSource> found = new ArrayList<>();
     ListRequest first = ListRequest.all(bucket, prefix);
     for (Optional<ListRequest> request = Optional.of(first); request.isPresent(); ) {

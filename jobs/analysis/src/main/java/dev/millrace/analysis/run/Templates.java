@@ -29,7 +29,7 @@ public final class Templates {
   /// Returns the template with this name. Fails with `NO_SUCH_RECORD` if there is none.
   public Template get(String name) {
     if (BuiltIn.isReserved(name)) {
-      return BuiltIn.named(name).orElseThrow();
+      return BuiltIn.findByName(name).orElseThrow();
     }
     return list().stream()
         .filter(one -> one.name().equals(name))

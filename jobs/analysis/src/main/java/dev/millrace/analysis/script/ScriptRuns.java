@@ -36,7 +36,7 @@ public final class ScriptRuns {
   private final Script script;
   private final Output output;
   private final TaskContext context;
-  private int pictures;
+  private int pictureCount;
 
   public ScriptRuns(Script script, Output output, TaskContext context) {
     this.script = script;
@@ -114,12 +114,12 @@ public final class ScriptRuns {
     } catch (ScriptOutput.Invalid e) {
       return Run.failed(person, String.valueOf(e.getMessage()));
     }
-    if (pictures + read.pictures().size() > MAX_PICTURES) {
+    if (pictureCount + read.pictures().size() > MAX_PICTURES) {
       return Run.failed(person, "the recording would have more than 1,000 pictures");
     }
     List<ScriptReport.Picture> stored = new ArrayList<>();
     for (String name : read.pictures()) {
-      String file = ScriptReport.pictureFile(pictures++);
+      String file = ScriptReport.pictureFile(pictureCount++);
       output.create(file).write(Objects.requireNonNull(files.get(name)).toArray());
       stored.add(new ScriptReport.Picture(file, ScriptOutput.title(name)));
     }

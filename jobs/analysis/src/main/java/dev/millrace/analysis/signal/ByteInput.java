@@ -26,7 +26,7 @@ final class ByteInput {
   }
 
   /// The next number of 1 to 4 bytes in two's complement, with the low byte first.
-  int signed(int bytes) {
+  int readSigned(int bytes) {
     if (bytes == 2 && at + 2 <= buffer.length) {
       at += 2;
       return (buffer[at - 2] & 0xff) | (buffer[at - 1] << Byte.SIZE);
@@ -38,9 +38,10 @@ final class ByteInput {
     return value >> (Integer.SIZE - Byte.SIZE * bytes);
   }
 
-  /// Reads as many signed 16-bit numbers as are buffered, up to `most`, and returns their count.
-  int shorts(int[] target, int most) {
-    int count = Math.min(most, (buffer.length - at) / 2);
+  /// Reads as many signed 16-bit numbers as are buffered, up to `maxCount`, and returns their
+  /// count.
+  int readShorts(int[] target, int maxCount) {
+    int count = Math.min(maxCount, (buffer.length - at) / 2);
     for (int i = 0; i < count; i++) {
       target[i] = (buffer[at + 2 * i] & 0xff) | (buffer[at + 2 * i + 1] << Byte.SIZE);
     }

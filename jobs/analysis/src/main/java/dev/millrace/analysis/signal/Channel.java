@@ -16,7 +16,7 @@ record Channel(String name, String unit, int samplesPerFrame, double resolution)
   private static final Pattern VOLTS = Pattern.compile("(?i)[munµμ]?v(?:olts?)?|" + ADC_UNIT);
   private static final Pattern RAW = Pattern.compile("(?i)nu|a\\.?u\\.?|[km]?ohms?");
 
-  Channel named(String other) {
+  Channel withName(String other) {
     return new Channel(other, unit, samplesPerFrame, resolution);
   }
 
@@ -31,7 +31,7 @@ record Channel(String name, String unit, int samplesPerFrame, double resolution)
 
   /// Whether the unit is a raw sensor unit, such as volts or ohms, which no vital sign is measured
   /// in.
-  boolean isRaw() {
+  boolean hasRawSensorUnit() {
     return VOLTS.matcher(unit).matches() || RAW.matcher(unit).matches();
   }
 

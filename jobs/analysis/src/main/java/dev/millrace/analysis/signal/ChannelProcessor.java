@@ -26,27 +26,27 @@ final class ChannelProcessor {
   private final double[] noSignalCodes;
   private final ChannelCounter counter;
   private final @Nullable ChartWriter chart;
-  private boolean complete;
+  private boolean lastBatchAllValid;
 
   /// @param isVitalSign whether the channel is a vital sign, such as a heart rate, rather than a
   ///   waveform. A vital sign already has a chart
-  /// @param signs the statistics of all vital signs
+  /// @param vitalSigns the statistics of all vital signs
   ChannelProcessor(
       Channel channel,
       boolean isVitalSign,
-      Map<String, Report.Sign> signs,
+      Map<String, Report.Sign> vitalSigns,
       Template template,
       Output output,
       Findings findings) {
     this.channel = channel;
     this.isVitalSign = isVitalSign;
-    this.decimals = NumberRows.decimals(channel.resolution());
+    this.decimals = NumberRows.decimalsForResolution(channel.resolution());
     String unit = channel.unit();
     Optional<Column> column =
         template
             .column(channel.name())
             .filter(one -> isVitalSign || one.unit().orElse(unit).equalsIgnoreCase(unit));
-    Optional<Column> range = column.filter(one -> !isVitalSign || !hasOtherUnit(one, signs));
+    Optional<Column> range = column.filter(one -> !isVitalSign || !hasOtherUnit(one, vitalSigns));
     this.min = range.flatMap(Column::min).orElse(Double.NEGATIVE_INFINITY) - channel.halfStep();
     this.max = range.flatMap(Column::max).orElse(Double.POSITIVE_INFINITY) + channel.halfStep();
     this.outOfRangeAction = column.flatMap(Column::outside).orElse(Column.Outside.DROP);
@@ -65,11 +65,11 @@ final class ChannelProcessor {
   /// Whether a vital sign seems to be in a different unit than the template's range, as with
   /// temperatures in °F. This is assumed if its mean is outside the range although none of its
   /// values was flagged.
-  private boolean hasOtherUnit(Column column, Map<String, Report.Sign> signs) {
-    Report.Sign found = signs.getOrDefault(channel.name(), signs.get(column.name()));
+  private boolean hasOtherUnit(Column column, Map<String, Report.Sign> vitalSigns) {
+    Report.Sign found = vitalSigns.getOrDefault(channel.name(), vitalSigns.get(column.name()));
     return found != null
         && found.values().flagged() == 0
-        && found.values().mean().filter(mean -> !column.inRange(mean)).isPresent();
+        && found.values().mean().filter(mean -> !column.isPossibleValue(mean)).isPresent();
   }
 
   boolean mayReject() {
@@ -83,13 +83,13 @@ final class ChannelProcessor {
   /// Counts and charts this channel's cells in a batch of rows. Each cell is replaced in place by
   /// its cleaned value, or by NaN if it is dropped.
   void add(double[] seconds, double[] cells, int rows) throws IOException {
-    complete =
+    lastBatchAllValid =
         rows > 0
             && !isVitalSign
             && noSignalCodes.length == 0
             && NumberRows.roundAll(
                 cells, rows, decimals, min + channel.halfStep(), max - channel.halfStep());
-    if (complete && chart != null) {
+    if (lastBatchAllValid && chart != null) {
       counter.addAll(cells, rows);
       chart.addAll(seconds, cells, rows);
     } else {
@@ -99,8 +99,8 @@ final class ChannelProcessor {
   }
 
   /// Whether every row of the last batch had a valid, in-range sample for this channel.
-  boolean wasComplete() {
-    return complete;
+  boolean lastBatchWasAllValid() {
+    return lastBatchAllValid;
   }
 
   private void clean(double[] cells, int rows) {
@@ -131,20 +131,20 @@ final class ChannelProcessor {
   void finish(Findings findings) throws IOException {
     if (chart != null) {
       chart.finish();
-      findings.chart(chart.describe(channel.name(), channel.unit()));
+      findings.addChart(chart.describe(channel.name(), channel.unit()));
     }
   }
 
   private double cleanAndCount(double value) {
     if (Double.isNaN(value)) {
-      counter.missing(1);
+      counter.countMissing(1);
     } else if (isNoSignal(value) || (isOutside(value) && outOfRangeAction != Column.Outside.FLAG)) {
-      counter.dropped();
+      counter.countDropped();
       return Double.NaN;
     } else {
       counter.add(value);
       if (isOutside(value)) {
-        counter.flagged();
+        counter.countFlagged();
       }
     }
     return value;

@@ -59,7 +59,7 @@ final class ChannelRoles {
       reportNoLead(file, warnings);
     }
     this.leads = found.stream().filter(i -> hertz(i) == hertz(found.getFirst())).toList();
-    this.signs = findSigns(found);
+    this.signs = findVitalSigns(found);
   }
 
   List<Channel> channels() {
@@ -72,20 +72,20 @@ final class ChannelRoles {
     return leads;
   }
 
-  List<Integer> signs() {
+  List<Integer> vitalSignChannels() {
     return signs;
   }
 
   /// Whether the whole recording is a table of vital signs.
-  boolean isTable() {
-    return signs.size() == channels.size() && isSlow();
+  boolean isVitalSignTable() {
+    return signs.size() == channels.size() && allChannelsAreSlow();
   }
 
   double hertz(int channel) {
     return channels.get(channel).samplesPerFrame() * reader.framesPerSecond();
   }
 
-  private boolean isSlow() {
+  private boolean allChannelsAreSlow() {
     return where(i -> hertz(i) > FASTEST_TREND_HERTZ).isEmpty();
   }
 
@@ -94,12 +94,12 @@ final class ChannelRoles {
   /// in millivolts that has a generic name such as `ch1`.
   private List<Integer> findLeads(Consumer<String> warnings) throws IOException {
     if (template.lead().isPresent()) {
-      return where(i -> normalizedName(i).equals(Column.fold(template.lead().get())));
+      return where(i -> normalizedName(i).equals(Column.normalizeName(template.lead().get())));
     }
     IntPredicate fast = i -> hertz(i) >= EcgAnalysis.MIN_HERTZ;
-    List<Integer> named = where(fast.and(i -> LeadNames.isLead(channels.get(i).name())));
-    if (!named.isEmpty()) {
-      return named;
+    List<Integer> leadsByName = where(fast.and(i -> LeadNames.isLead(channels.get(i).name())));
+    if (!leadsByName.isEmpty()) {
+      return leadsByName;
     }
     IntPredicate possible =
         fast.and(i ->
@@ -127,7 +127,7 @@ final class ChannelRoles {
               .orElse("no channel is an ECG by its name or its waves"),
           "name one of these as the template's lead: " + names(where(_ -> true)));
     }
-    if (!isSlow()
+    if (!allChannelsAreSlow()
         && !where(i -> isMillivolts(i) || LeadNames.isLead(channels.get(i).name())).isEmpty()) {
       warnings.accept(
           "no channel is an ECG by its name, rate and waves: to find beats, name the lead with --answer algorithm.lead=NAME");
@@ -136,12 +136,13 @@ final class ChannelRoles {
 
   /// Finds the channels that are vital signs. Their values are checked too, because a waveform
   /// often has the name of the sign derived from it, such as RESP.
-  private List<Integer> findSigns(List<Integer> allLeads) throws IOException {
-    IntPredicate known = i -> template.column(channels.get(i).name()).isPresent();
-    Preview preview = new Preview(reader, where(known.and(i -> hertz(i) > 1)));
-    boolean slow = isSlow();
-    IntPredicate steady = i -> !channels.get(i).isRaw() && isSteady(preview.samples(i), hertz(i));
-    return where(i -> !allLeads.contains(i) && (known.test(i) ? steady.test(i) : slow));
+  private List<Integer> findVitalSigns(List<Integer> allLeads) throws IOException {
+    IntPredicate inTemplate = i -> template.column(channels.get(i).name()).isPresent();
+    Preview preview = new Preview(reader, where(inTemplate.and(i -> hertz(i) > 1)));
+    boolean slow = allChannelsAreSlow();
+    IntPredicate steady =
+        i -> !channels.get(i).hasRawSensorUnit() && isSteady(preview.samples(i), hertz(i));
+    return where(i -> !allLeads.contains(i) && (inTemplate.test(i) ? steady.test(i) : slow));
   }
 
   /// Whether the samples look like a vital sign instead of a waveform: in most three-second
@@ -152,9 +153,12 @@ final class ChannelRoles {
     for (int from = 0; from + length <= samples.length; from += length) {
       DoubleSummaryStatistics values =
           Arrays.stream(samples, from, from + length).summaryStatistics();
-      boolean holds =
+      boolean hasFewDistinctValues =
           Arrays.stream(samples, from, from + length).distinct().count() <= BREATH_SECONDS + 1;
-      votes += holds || values.getMax() - values.getMin() < STEADY_SHARE * values.getMax() ? 1 : -1;
+      votes +=
+          hasFewDistinctValues || values.getMax() - values.getMin() < STEADY_SHARE * values.getMax()
+              ? 1
+              : -1;
     }
     return votes >= 0;
   }
@@ -165,7 +169,7 @@ final class ChannelRoles {
   }
 
   private String normalizedName(int channel) {
-    return Column.fold(channels.get(channel).name());
+    return Column.normalizeName(channels.get(channel).name());
   }
 
   private String names(List<Integer> indexes) {

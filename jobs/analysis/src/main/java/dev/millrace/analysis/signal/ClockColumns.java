@@ -45,7 +45,7 @@ final class ClockColumns {
         output.checkCancelled();
         List<String> cells = rows.next().getFields();
         cells.forEach(table::text);
-        times.forEach(column -> table.text(clock.rewrite(cells.get(column))));
+        times.forEach(column -> table.text(clock.formatIfSeconds(cells.get(column))));
         table.endRow();
       }
     }

@@ -133,10 +133,10 @@ record EdfHeader(
     for (int i = 0; i < parts.length; i++) {
       parts[i] = Integer.parseInt(start.group(i + 1));
     }
-    Matcher whole = YEAR.matcher(fixed.substring(88));
+    Matcher fullYear = YEAR.matcher(fixed.substring(88));
     int year =
-        whole.lookingAt()
-            ? Integer.parseInt(whole.group(1))
+        fullYear.lookingAt()
+            ? Integer.parseInt(fullYear.group(1))
             : parts[2] + (parts[2] < 85 ? 2000 : 1900);
     try {
       return Optional.of(LocalDateTime.of(year, parts[1], parts[0], parts[3], parts[4], parts[5]));
@@ -161,10 +161,10 @@ record EdfHeader(
   private static long parseInteger(String file, String field, String text, long least, long most) {
     double value = number(text);
     if (!(value >= least && value <= most && value == Math.rint(value))) {
-      String right = least == most ? "" + least : "from " + least + " to " + most;
+      String allowed = least == most ? "" + least : "from " + least + " to " + most;
       throw new UnreadableTableException(
           file,
-          "the " + field + " is '" + text + "', and must be " + right,
+          "the " + field + " is '" + text + "', and must be " + allowed,
           "export the recording again");
     }
     return (long) value;

@@ -40,8 +40,9 @@ final class EdfReader implements SignalReader {
         warnings.accept("the channel " + signal.label() + " was skipped: " + why);
       }
     }
-    long searched = Math.min(annotations.records(), header.discontinuous() ? Long.MAX_VALUE : 1);
-    for (long record = 0; record < searched && Double.isNaN(firstOnset); record++) {
+    long recordsToSearch =
+        Math.min(annotations.records(), header.discontinuous() ? Long.MAX_VALUE : 1);
+    for (long record = 0; record < recordsToSearch && Double.isNaN(firstOnset); record++) {
       firstOnset = annotations.onset(record);
     }
     firstOnset = Double.isNaN(firstOnset) ? 0 : firstOnset;
@@ -100,13 +101,14 @@ final class EdfReader implements SignalReader {
     long count = Math.min(expected, storedRecords());
     ByteInput input = new ByteInput(source, header.bytes(), BUFFER_BYTES);
     double[] frame = new double[channels.stream().mapToInt(Channel::samplesPerFrame).sum()];
-    int most = channels.stream().mapToInt(Channel::samplesPerFrame).max().orElseThrow();
-    double tolerance = header.recordSeconds() / most / 2;
-    double runSeconds = 0;
+    int maxSamplesPerFrame =
+        channels.stream().mapToInt(Channel::samplesPerFrame).max().orElseThrow();
+    double tolerance = header.recordSeconds() / maxSamplesPerFrame / 2;
+    double runStartSeconds = 0;
     long runRecords = 0;
     for (long record = 1; record <= count && frames.wantsMore(); record++) {
       readRecord(input, frame);
-      double expectedSeconds = runSeconds + runRecords * header.recordSeconds();
+      double expectedSeconds = runStartSeconds + runRecords * header.recordSeconds();
       double seconds =
           header.discontinuous() ? annotations.onset(record - 1) - firstOnset : expectedSeconds;
       if (Double.isNaN(seconds)) {
@@ -115,7 +117,7 @@ final class EdfReader implements SignalReader {
         frames.reject(
             1, "the data record begins before the last one ends", "data record " + record);
       } else if (seconds > expectedSeconds + tolerance) {
-        runSeconds = seconds;
+        runStartSeconds = seconds;
         runRecords = 1;
         frames.frame(seconds, frame);
       } else {
@@ -141,7 +143,7 @@ final class EdfReader implements SignalReader {
       boolean used = isUsed(signal);
       double step = signal.step();
       for (int i = 0; i < signal.samples(); i++) {
-        int sample = input.signed(header.sampleBytes());
+        int sample = input.readSigned(header.sampleBytes());
         if (used) {
           frame[at++] = (sample - signal.digitalMin()) * step + signal.physicalMin();
         }

@@ -18,14 +18,14 @@ final class FlacBits {
     this.bytes = bytes;
   }
 
-  boolean ended() {
+  boolean atEnd() {
     return bytes.remaining() == 0;
   }
 
   /// The next 0 to 32 bits.
   int unsigned(int count) throws DataFormatException {
     for (; heldBits < count; heldBits += Byte.SIZE) {
-      require(!ended());
+      require(!atEnd());
       int next = bytes.next();
       held = (held << Byte.SIZE) | next;
       crc = ((crc << Byte.SIZE) & 0xffff) ^ CRC[(crc >> Byte.SIZE) ^ next];

@@ -47,13 +47,13 @@ final class FlacDecoder {
       boolean last = in.unsigned(1) == 1;
       require(in.unsigned(31) == STREAM_INFO_BYTES);
       in.skipBytes(2); // Skip the minimum block size.
-      int longest = in.unsigned(16);
+      int maxBlockLength = in.unsigned(16);
       in.skipBytes(6); // Skip the minimum and maximum frame sizes.
       in.unsigned(20); // Skip the sampling rate, which WFDB does not use.
       int channels = in.unsigned(3) + 1;
       this.bits = in.unsigned(5) + 1;
-      require(channels * longest <= SAMPLES_PER_BUFFER_BYTE * bufferBytes);
-      this.block = new int[channels][longest];
+      require(channels * maxBlockLength <= SAMPLES_PER_BUFFER_BYTE * bufferBytes);
+      this.block = new int[channels][maxBlockLength];
       in.unsigned(4);
       in.skipBytes(20); // Skip the number of samples and their MD5.
       while (!last) {
@@ -88,7 +88,7 @@ final class FlacDecoder {
   /// Decodes the next block, and returns the number of samples per channel. Returns 0 at the end of
   /// the file, or if the block is damaged.
   int nextBlock() {
-    if (in.ended()) {
+    if (in.atEnd()) {
       return 0;
     }
     try {

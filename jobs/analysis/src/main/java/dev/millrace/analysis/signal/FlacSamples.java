@@ -14,9 +14,9 @@ final class FlacSamples implements SampleInput {
   private final long count;
   private final boolean damaged;
   private final int[] frame;
-  private int taken;
+  private int positionInFrame;
   private int blockLength;
-  private long inBlock;
+  private long positionInBlock;
 
   /// @throws UnreadableTableException if the file is not what the header describes
   FlacSamples(Source source, List<Signal> signals, int bufferBytes) {
@@ -40,8 +40,8 @@ final class FlacSamples implements SampleInput {
     this.count = Math.max(0, stored - first.offset()) * signals.size();
     this.damaged = counter.damaged();
     this.frame = new int[perFrame * signals.size()];
-    this.taken = frame.length;
-    this.inBlock = first.offset();
+    this.positionInFrame = frame.length;
+    this.positionInBlock = first.offset();
   }
 
   @Override
@@ -56,21 +56,21 @@ final class FlacSamples implements SampleInput {
 
   @Override
   public int next() {
-    if (taken == frame.length) {
+    if (positionInFrame == frame.length) {
       readFrame();
-      taken = 0;
+      positionInFrame = 0;
     }
-    return frame[taken++];
+    return frame[positionInFrame++];
   }
 
   private void readFrame() {
-    for (int i = 0; i < perFrame; i++, inBlock++) {
-      while (inBlock >= blockLength) {
-        inBlock -= blockLength;
+    for (int i = 0; i < perFrame; i++, positionInBlock++) {
+      while (positionInBlock >= blockLength) {
+        positionInBlock -= blockLength;
         blockLength = decoder.nextBlock();
       }
       for (int channel = 0; channel < decoder.channels(); channel++) {
-        frame[channel * perFrame + i] = decoder.sample(channel, (int) inBlock);
+        frame[channel * perFrame + i] = decoder.sample(channel, (int) positionInBlock);
       }
     }
   }

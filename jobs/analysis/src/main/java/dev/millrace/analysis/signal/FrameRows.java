@@ -28,7 +28,7 @@ final class FrameRows {
   /// `double`.
   private final double[] rowOffsets;
 
-  private final int[] taken;
+  private final int[] samplesUsed;
   private final double[] row;
 
   FrameRows(List<Channel> channels, double framesPerSecond) {
@@ -51,7 +51,7 @@ final class FrameRows {
             .filter(i -> i == 0 || all[i] > all[i - 1])
             .mapToDouble(i -> all[i])
             .toArray();
-    this.taken = new int[samplesPerFrame.length];
+    this.samplesUsed = new int[samplesPerFrame.length];
     this.row = new double[samplesPerFrame.length];
   }
 
@@ -61,11 +61,11 @@ final class FrameRows {
 
   /// Returns the number of decimal places needed to keep the rows' times distinct.
   int timeDecimals() {
-    double least = 1 - rowOffsets[rowOffsets.length - 1];
+    double smallestInterval = 1 - rowOffsets[rowOffsets.length - 1];
     for (int i = 1; i < rowOffsets.length; i++) {
-      least = Math.min(least, rowOffsets[i] - rowOffsets[i - 1]);
+      smallestInterval = Math.min(smallestInterval, rowOffsets[i] - rowOffsets[i - 1]);
     }
-    return Math.max(3, NumberRows.decimals(least * frameSeconds));
+    return Math.max(3, NumberRows.decimalsForResolution(smallestInterval * frameSeconds));
   }
 
   void split(double seconds, double[] frame, Target target) throws IOException {
@@ -73,13 +73,13 @@ final class FrameRows {
       target.row(seconds, frame);
       return;
     }
-    Arrays.fill(taken, 0);
+    Arrays.fill(samplesUsed, 0);
     for (double rowOffset : rowOffsets) {
       for (int i = 0; i < samplesPerFrame.length; i++) {
         boolean due =
             samplesPerFrame[i] == rowOffsets.length
-                || (double) taken[i] / samplesPerFrame[i] == rowOffset;
-        row[i] = due ? frame[starts[i] + taken[i]++] : NO_SAMPLE;
+                || (double) samplesUsed[i] / samplesPerFrame[i] == rowOffset;
+        row[i] = due ? frame[starts[i] + samplesUsed[i]++] : NO_SAMPLE;
       }
       target.row(seconds + rowOffset * frameSeconds, row);
     }

@@ -28,16 +28,16 @@ final class NumberRows {
 
   /// The three ASCII digits of each number below 1,000, with the first digit in the lowest byte.
   /// The highest byte holds the number of digits left after removing trailing zeros.
-  private static final int[] TAILS = new int[1000];
+  private static final int[] LAST_THREE_DIGITS = new int[1000];
 
   static {
     for (int i = 0; i < POWERS.length; i++) {
       POWERS[i] = i == 0 ? 1 : 10 * POWERS[i - 1];
       SCALES[i] = (double) POWERS[i];
     }
-    for (int i = 0; i < TAILS.length; i++) {
+    for (int i = 0; i < LAST_THREE_DIGITS.length; i++) {
       int kept = i % 10 != 0 ? 3 : i % 100 != 0 ? 2 : 1;
-      TAILS[i] =
+      LAST_THREE_DIGITS[i] =
           ('0' + i / 100) | (('0' + i / 10 % 10) << 8) | (('0' + i % 10) << 16) | (kept << 24);
     }
   }
@@ -64,7 +64,7 @@ final class NumberRows {
 
   /// Returns the number of decimal places needed to show a tenth of `resolution`, so that distinct
   /// values stay distinct.
-  static int decimals(double resolution) {
+  static int decimalsForResolution(double resolution) {
     return (int) Math.max(0, Math.ceil(-StrictMath.log10(resolution) - 1e-9) + 1);
   }
 
@@ -148,7 +148,7 @@ final class NumberRows {
     int start = length;
     if (decimals == headDecimals && tail > 0 && tail < 1000) {
       WORDS.set(buffer, start, headText);
-      int rest = TAILS[(int) tail];
+      int rest = LAST_THREE_DIGITS[(int) tail];
       WORDS.set(buffer, start + headLength, (long) rest);
       length = start + headLength + (rest >> 24);
       return;

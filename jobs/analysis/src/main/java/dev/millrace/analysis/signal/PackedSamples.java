@@ -32,11 +32,11 @@ final class PackedSamples implements SampleInput {
   @Override
   public int next() {
     return switch (format) {
-      case DIFFERENCES, BITS_24, BITS_32 -> bytes.signed(format.bits() / Byte.SIZE);
-      case BITS_16 -> bytes.signed(2);
-      case HIGH_BYTE_FIRST -> Short.reverseBytes((short) bytes.signed(2));
+      case DIFFERENCES, BITS_24, BITS_32 -> bytes.readSigned(format.bits() / Byte.SIZE);
+      case BITS_16 -> bytes.readSigned(2);
+      case HIGH_BYTE_FIRST -> Short.reverseBytes((short) bytes.readSigned(2));
       case OFFSET_8 -> bytes.next() + Byte.MIN_VALUE;
-      case OFFSET_16 -> (bytes.signed(2) & 0xffff) + Short.MIN_VALUE;
+      case OFFSET_16 -> (bytes.readSigned(2) & 0xffff) + Short.MIN_VALUE;
       case PAIRS, SPLIT_TRIPLES, TRIPLES -> nextOfGroup();
       case NONE, FLAC_8, FLAC_16, FLAC_24 -> throw new IllegalStateException("bug: " + format);
     };
@@ -44,7 +44,7 @@ final class PackedSamples implements SampleInput {
 
   @Override
   public void read(int[] samples, int wanted) {
-    for (int i = format == WfdbFormat.BITS_16 ? bytes.shorts(samples, wanted) : 0;
+    for (int i = format == WfdbFormat.BITS_16 ? bytes.readShorts(samples, wanted) : 0;
         i < wanted;
         i++) {
       samples[i] = next();
@@ -64,7 +64,7 @@ final class PackedSamples implements SampleInput {
 
   private void readGroup() {
     samplesLeftInGroup = format == WfdbFormat.PAIRS ? 2 : 3;
-    int word = bytes.signed(samplesLeftInGroup + 1);
+    int word = bytes.readSigned(samplesLeftInGroup + 1);
     group =
         switch (format) {
           case PAIRS -> bits(word, 0, 12) | (bits(word, 16, 8) << 12) | (bits(word, 12, 4) << 20);

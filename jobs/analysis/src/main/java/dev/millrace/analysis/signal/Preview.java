@@ -14,7 +14,7 @@ final class Preview implements SignalReader.Frames {
   private static final int MAX_SAMPLES = 1 << 21;
 
   private final Sampled[] channels;
-  private int incomplete;
+  private int incompleteChannels;
   private double seconds;
 
   private static final class Sampled {
@@ -23,9 +23,9 @@ final class Preview implements SignalReader.Frames {
     double first = Double.NaN;
     int count;
 
-    Sampled(int perFrame, int channelIndexes) {
+    Sampled(int perFrame, int capacity) {
       this.perFrame = perFrame;
-      this.samples = new double[channelIndexes];
+      this.samples = new double[capacity];
     }
   }
 
@@ -43,8 +43,8 @@ final class Preview implements SignalReader.Frames {
                   ? Math.min(count, MAX_SAMPLES / channelIndexes.size())
                   : 0);
     }
-    this.incomplete = channelIndexes.size();
-    if (incomplete > 0) {
+    this.incompleteChannels = channelIndexes.size();
+    if (incompleteChannels > 0) {
       reader.read(this);
     }
   }
@@ -71,13 +71,13 @@ final class Preview implements SignalReader.Frames {
     channel.first = Double.isNaN(channel.first) ? value : channel.first;
     if (!Double.isNaN(value) && (channel.count > 0 || value != channel.first)) {
       channel.samples[channel.count++] = value;
-      incomplete -= channel.count == channel.samples.length ? 1 : 0;
+      incompleteChannels -= channel.count == channel.samples.length ? 1 : 0;
     }
   }
 
   @Override
   public boolean wantsMore() {
-    return incomplete > 0 && seconds < LONGEST_WAIT_SECONDS;
+    return incompleteChannels > 0 && seconds < LONGEST_WAIT_SECONDS;
   }
 
   @Override

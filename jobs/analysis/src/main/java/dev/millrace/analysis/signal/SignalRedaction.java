@@ -40,9 +40,9 @@ public final class SignalRedaction {
   /// @param files the recording's files, with the main file first
   /// @param maxRecords the maximum number of data records to search for annotations
   /// @throws UnreadableTableException if a header can't be read
-  public static Optional<List<Source>> of(List<Source> files, long maxRecords) {
+  public static Optional<List<Source>> redact(List<Source> files, long maxRecords) {
     Source main = files.getFirst();
-    List<String> parts = Signals.parts(Recording.of(files));
+    List<String> parts = Signals.companionFileNames(Recording.of(files));
     if (!files.stream().skip(1).map(Source::name).allMatch(parts::contains)
         || (!Signals.isWfdb(main.name()) && hasAnnotations(main, maxRecords))) {
       return Optional.empty();

@@ -36,18 +36,18 @@ public final class Signals {
 
   /// Whether the file name is that of a signal recording's main file: a WFDB header, or an EDF or
   /// BDF file.
-  public static boolean isMain(String fileName) {
+  public static boolean isMainFile(String fileName) {
     return isWfdb(fileName) || fileName.toLowerCase(Locale.ROOT).matches("(?s).*\\.[eb]df");
   }
 
   /// Returns the names of the other files that a recording needs, whether or not they exist. An
   /// invalid header yields no names here, and is reported by [#analyse].
-  public static List<String> parts(Recording recording) {
+  public static List<String> companionFileNames(Recording recording) {
     Set<String> names = new LinkedHashSet<>();
     if (isWfdb(recording.main().name())) {
       addParts(recording, recording.main(), names);
     }
-    names.removeAll(List.of(WfdbHeader.NOTHING, WfdbHeader.NOTHING + ".hea"));
+    names.removeAll(List.of(WfdbHeader.NO_SAMPLES_NAME, WfdbHeader.NO_SAMPLES_NAME + ".hea"));
     return List.copyOf(names);
   }
 
@@ -68,7 +68,7 @@ public final class Signals {
     AnnotationTable annotations = new AnnotationTable(output, clock);
     reader.readAnnotations(annotations);
     if (reader.channels().isEmpty()) {
-      findings.kept(annotations.count());
+      findings.countKept(annotations.count());
       findings.warn("it has annotations but no signal: see annotations.csv");
       checkDamage(file, template, findings);
     }
@@ -80,10 +80,12 @@ public final class Signals {
   private static void analyseChannels(
       String file, SignalReader reader, Template given, Output output, Findings findings)
       throws IOException {
-    Template template = given.person().isEmpty() ? given.answer("person", Template.NONE) : given;
+    Template template =
+        given.person().isEmpty() ? given.withAnswer("person", Template.NONE) : given;
     var roles =
-        new ChannelRoles(file, reader, distinct(reader.channels()), template, findings::warn);
-    if (roles.isTable()) {
+        new ChannelRoles(
+            file, reader, withUniqueNames(reader.channels()), template, findings::warn);
+    if (roles.isVitalSignTable()) {
       TableAnalysis.run(
           file,
           new VitalSignTable(reader, roles, output, findings),
@@ -95,10 +97,10 @@ public final class Signals {
       return;
     }
     Map<String, Report.Sign> signs = Map.of();
-    if (!roles.signs().isEmpty()) {
+    if (!roles.vitalSignChannels().isEmpty()) {
       try {
         signs =
-            analyseSigns(
+            analyseVitalSigns(
                 file,
                 new VitalSignTable(reader, roles, output, new Findings()),
                 template,
@@ -118,19 +120,24 @@ public final class Signals {
 
   /// Analyses the vital signs of a recording that also has waveforms, and keeps their statistics
   /// and charts. The rows are counted later, with the waveforms.
-  private static Map<String, Report.Sign> analyseSigns(
+  private static Map<String, Report.Sign> analyseVitalSigns(
       String file, VitalSignTable signs, Template template, Output output, Findings findings)
       throws IOException {
-    Findings own = new Findings();
+    Findings vitalSignFindings = new Findings();
     TableAnalysis.run(
-        file, signs, template.answer("algorithm.name", "vitals"), output, own, output::create);
+        file,
+        signs,
+        template.withAnswer("algorithm.name", "vitals"),
+        output,
+        vitalSignFindings,
+        output::create);
     output.files().keySet().removeAll(Set.of("cleaned.csv", "rejects.csv", "changes.csv"));
-    Report report = own.report(file, template.name(), Optional.empty(), List.of());
+    Report report = vitalSignFindings.report(file, template.name(), Optional.empty(), List.of());
     report.warningInfo().forEach(findings::warn);
-    report.persons().forEach(findings::person);
+    report.persons().forEach(findings::addPerson);
     for (Report.Chart chart : report.charts()) {
       findings.chartFile();
-      findings.chart(chart);
+      findings.addChart(chart);
     }
     return report.persons().isEmpty() ? Map.of() : report.persons().getFirst().signs();
   }
@@ -176,17 +183,17 @@ public final class Signals {
   }
 
   /// Makes channel names unique by appending ` (2)`, ` (3)` and so on.
-  private static List<Channel> distinct(List<Channel> channels) {
+  private static List<Channel> withUniqueNames(List<Channel> channels) {
     Set<String> taken = new HashSet<>(List.of(EcgAnalysis.BEATS, EcgAnalysis.RATE));
-    List<Channel> named = new ArrayList<>();
+    List<Channel> renamed = new ArrayList<>();
     for (Channel channel : channels) {
       String name = channel.name();
       for (int number = 2; !taken.add(name); number++) {
         name = channel.name() + " (" + number + ")";
       }
-      named.add(channel.named(name));
+      renamed.add(channel.withName(name));
     }
-    return named;
+    return renamed;
   }
 
   static boolean isWfdb(String fileName) {

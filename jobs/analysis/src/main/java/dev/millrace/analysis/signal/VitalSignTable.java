@@ -21,7 +21,7 @@ final class VitalSignTable implements SignalReader.Frames, Rows.Opener {
   private final Findings findings;
   private final FrameRows rows;
   private final int timeDecimals;
-  private final List<Sign> signs = new ArrayList<>();
+  private final List<Sign> vitalSigns = new ArrayList<>();
   private final List<String> headings = new ArrayList<>(List.of(Signals.TIME));
   private final EncryptedSpool spool;
   private final NumberRows table;
@@ -37,7 +37,7 @@ final class VitalSignTable implements SignalReader.Frames, Rows.Opener {
     Sign(int index, ChannelRoles roles) {
       this.index = index;
       this.channel = roles.channels().get(index);
-      this.decimals = NumberRows.decimals(channel.resolution());
+      this.decimals = NumberRows.decimalsForResolution(channel.resolution());
       this.hasWaveformRate = roles.hertz(index) > ChannelRoles.FASTEST_TREND_HERTZ;
     }
 
@@ -54,9 +54,9 @@ final class VitalSignTable implements SignalReader.Frames, Rows.Opener {
     this.findings = findings;
     this.rows = new FrameRows(roles.channels(), reader.framesPerSecond());
     this.timeDecimals = rows.timeDecimals();
-    for (int index : roles.signs()) {
-      signs.add(new Sign(index, roles));
-      headings.add(signs.getLast().channel.heading());
+    for (int index : roles.vitalSignChannels()) {
+      vitalSigns.add(new Sign(index, roles));
+      headings.add(vitalSigns.getLast().channel.heading());
     }
     this.spool = output.scratch();
     this.table = new NumberRows(spool);
@@ -72,28 +72,28 @@ final class VitalSignTable implements SignalReader.Frames, Rows.Opener {
   private void row(double exactSeconds, double[] values) throws IOException {
     double seconds = NumberRows.round(exactSeconds, timeDecimals);
     boolean hasValue = false;
-    for (Sign sign : signs) {
-      hasValue |= sign.isDue(seconds, values);
+    for (Sign vitalSign : vitalSigns) {
+      hasValue |= vitalSign.isDue(seconds, values);
     }
     if (!hasValue) {
       return;
     }
     output.checkCancelled();
     table.cell(seconds, timeDecimals);
-    for (Sign sign : signs) {
+    for (Sign vitalSign : vitalSigns) {
       double value = Double.NaN;
-      if (sign.isDue(seconds, values)) {
-        value = sign.channel.displayedValue(values[sign.index]);
-        sign.nextValueSeconds = Math.floor(seconds) + 1;
+      if (vitalSign.isDue(seconds, values)) {
+        value = vitalSign.channel.displayedValue(values[vitalSign.index]);
+        vitalSign.nextValueSeconds = Math.floor(seconds) + 1;
       }
-      table.cell(value, sign.decimals);
+      table.cell(value, vitalSign.decimals);
     }
     table.endRow();
   }
 
   @Override
   public void reject(long count, String reason, String place) {
-    findings.rejected(count * rows.rowsPerFrame());
+    findings.countRejected(count * rows.rowsPerFrame());
     findings.warn(count * rows.rowsPerFrame() + " rows were rejected: " + reason + ": " + place);
   }
 

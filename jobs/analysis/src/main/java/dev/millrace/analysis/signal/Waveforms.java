@@ -33,7 +33,7 @@ final class Waveforms implements SignalReader.Frames {
 
   /// The smallest gap to report. The readers have already joined frames that are less than half a
   /// sample apart.
-  private final double leastGapSeconds;
+  private final double minGapSeconds;
 
   private final int timeDecimals;
   private final @Nullable NumberRows cleaned;
@@ -53,11 +53,12 @@ final class Waveforms implements SignalReader.Frames {
   private final double[][] cells;
   private int rowsInBatch;
 
-  /// @param signs the statistics of the vital signs, or an empty map if they could not be analysed
+  /// @param vitalSigns the statistics of the vital signs, or an empty map if they could not be
+  ///   analysed
   Waveforms(
       SignalReader reader,
       ChannelRoles roles,
-      Map<String, Report.Sign> signs,
+      Map<String, Report.Sign> vitalSigns,
       Template template,
       Output output,
       Findings findings)
@@ -67,19 +68,20 @@ final class Waveforms implements SignalReader.Frames {
     this.findings = findings;
     this.rows = new FrameRows(channels, reader.framesPerSecond());
     this.frameSeconds = 1 / reader.framesPerSecond();
-    this.leastGapSeconds = frameSeconds / rows.rowsPerFrame() / 4;
+    this.minGapSeconds = frameSeconds / rows.rowsPerFrame() / 4;
     this.timeDecimals = rows.timeDecimals();
     this.cleaned = template.writesCleaned() ? beginCleaned(channels, output) : null;
     this.rejects = output.csv("rejects.csv", "line", "reason", "text");
     this.processors = new ChannelProcessor[channels.size()];
     for (int i = 0; i < processors.length; i++) {
-      boolean sign = !signs.isEmpty() && roles.signs().contains(i);
+      boolean isVitalSign = !vitalSigns.isEmpty() && roles.vitalSignChannels().contains(i);
       processors[i] =
-          new ChannelProcessor(channels.get(i), sign, signs, template, output, findings);
+          new ChannelProcessor(
+              channels.get(i), isVitalSign, vitalSigns, template, output, findings);
       Channel channel = channels.get(i);
-      if (!sign
+      if (!isVitalSign
           && roles.hertz(i) >= ArterialWave.MIN_HERTZ
-          && ArterialWave.isNamed(channel.name(), channel.unit())) {
+          && ArterialWave.isArterialPressure(channel.name(), channel.unit())) {
         pressures.put(
             i,
             new ArterialWave(
@@ -98,7 +100,7 @@ final class Waveforms implements SignalReader.Frames {
   }
 
   private static NumberRows beginCleaned(List<Channel> channels, Output output) throws IOException {
-    OutputStream table = output.createFinal("cleaned.csv");
+    OutputStream table = output.createStreamed("cleaned.csv");
     CsvWriter header = new CsvWriter(table).text(Signals.TIME);
     channels.forEach(channel -> header.text(channel.heading()));
     header.endRow();
@@ -107,7 +109,7 @@ final class Waveforms implements SignalReader.Frames {
 
   @Override
   public void frame(double seconds, double[] values) throws IOException {
-    if (seconds - nextFrameSeconds > leastGapSeconds) {
+    if (seconds - nextFrameSeconds > minGapSeconds) {
       gap(seconds);
     }
     rows.split(seconds, values, target);
@@ -116,7 +118,7 @@ final class Waveforms implements SignalReader.Frames {
 
   @Override
   public void frames(double[] seconds, double[][] columns, int count) throws IOException {
-    if (mayRejectRows || seconds[0] - nextFrameSeconds > leastGapSeconds) {
+    if (mayRejectRows || seconds[0] - nextFrameSeconds > minGapSeconds) {
       SignalReader.Frames.super.frames(seconds, columns, count);
       return;
     }
@@ -203,12 +205,12 @@ final class Waveforms implements SignalReader.Frames {
   private void rejectRows(long count, String reason, String text) throws IOException {
     endBatch();
     rejects.number(findings.rowsIn() + 1).text(reason).text(text).endRow();
-    findings.rejected(count);
+    findings.countRejected(count);
   }
 
   private void endBatch() throws IOException {
     output.checkCancelled();
-    findings.kept(rowsInBatch);
+    findings.countKept(rowsInBatch);
     for (int i = 0; i < processors.length; i++) {
       processors[i].add(times, cells[i], rowsInBatch);
     }
@@ -231,7 +233,7 @@ final class Waveforms implements SignalReader.Frames {
     boolean complete = true;
     for (int i = 0; i < leads.length; i++) {
       columns[i] = cells[leads[i]];
-      complete &= processors[leads[i]].wasComplete();
+      complete &= processors[leads[i]].lastBatchWasAllValid();
     }
     if (complete) {
       analysis.addAll(columns, rowsInBatch);

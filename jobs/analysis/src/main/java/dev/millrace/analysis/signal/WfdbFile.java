@@ -35,7 +35,7 @@ final class WfdbFile {
         first.format().isFlac()
             ? new FlacSamples(source, signals, bufferBytes)
             : new PackedSamples(new ByteInput(source, first.offset(), bufferBytes), first.format());
-    this.missingSampleCode = first.format().invalid();
+    this.missingSampleCode = first.format().missingSampleCode();
     this.storesDifferences = first.format() == WfdbFormat.DIFFERENCES;
     this.previous = signals.stream().mapToInt(Signal::initial).toArray();
     this.checksums = new int[frameOffsets.length];
@@ -119,7 +119,7 @@ final class WfdbFile {
   }
 
   /// The names of the signals whose samples so far do not add up to their checksum.
-  List<String> wrongChecksums() {
+  List<String> signalsWithWrongChecksum() {
     List<String> names = new ArrayList<>();
     for (int i = 0; i < signals.length; i++) {
       if (frameOffsets[i] >= 0

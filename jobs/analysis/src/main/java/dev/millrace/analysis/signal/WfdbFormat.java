@@ -50,7 +50,7 @@ enum WfdbFormat {
 
   /// Returns the sample value that marks a missing sample. It is the lowest value that the format
   /// can store, or the lowest 16-bit value for `DIFFERENCES`.
-  int invalid() {
+  int missingSampleCode() {
     return this == DIFFERENCES ? Short.MIN_VALUE : -1 << (bits - 1);
   }
 }

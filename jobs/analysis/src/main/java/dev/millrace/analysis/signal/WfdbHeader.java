@@ -31,7 +31,7 @@ record WfdbHeader(
     List<Signal> signals,
     List<Segment> segments) {
   /// The name of a segment or a file that has no samples.
-  static final String NOTHING = "~";
+  static final String NO_SAMPLES_NAME = "~";
 
   private static final int MAX_BYTES = 4 << 20;
 

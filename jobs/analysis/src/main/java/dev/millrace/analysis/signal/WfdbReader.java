@@ -50,7 +50,7 @@ final class WfdbReader implements SignalReader {
     double seconds = 0;
     for (Segment segment : header.segments()) {
       seconds += segment.frames() / header.hertz();
-      if (!segment.name().equals(WfdbHeader.NOTHING)) {
+      if (!segment.name().equals(WfdbHeader.NO_SAMPLES_NAME)) {
         addChannels(segmentHeader(segment));
       }
     }
@@ -89,7 +89,7 @@ final class WfdbReader implements SignalReader {
     for (Segment segment : header.segments()) {
       if (frames.wantsMore()
           && segment.frames() > 0
-          && !segment.name().equals(WfdbHeader.NOTHING)) {
+          && !segment.name().equals(WfdbHeader.NO_SAMPLES_NAME)) {
         read(segmentHeader(segment), first, segment.frames(), frame, frames);
       }
       first += segment.frames();
@@ -107,12 +107,12 @@ final class WfdbReader implements SignalReader {
       return;
     }
     WfdbFile shortest = files[0];
-    long most = 0;
+    long maxStoredFrames = 0;
     for (WfdbFile file : files) {
       shortest = file.storedFrames() < shortest.storedFrames() ? file : shortest;
-      most = Math.max(most, file.storedFrames());
+      maxStoredFrames = Math.max(maxStoredFrames, file.storedFrames());
     }
-    long expected = declared > 0 ? declared : most;
+    long expected = declared > 0 ? declared : maxStoredFrames;
     long count = Math.min(expected, shortest.storedFrames());
     if (count / header.hertz() > MAX_SECONDS) {
       throw new UnreadableTableException(
@@ -183,7 +183,7 @@ final class WfdbReader implements SignalReader {
   }
 
   private void warnOfMismatches(WfdbFile file, long declared) {
-    for (String name : file.wrongChecksums()) {
+    for (String name : file.signalsWithWrongChecksum()) {
       warnings.accept(
           "%s: the samples of %s do not match the checksum in the header: the file may be damaged"
               .formatted(file.name(), name));
@@ -202,7 +202,7 @@ final class WfdbReader implements SignalReader {
     Map<String, List<Integer>> byFile = new LinkedHashMap<>();
     for (int i = 0; i < signals.size(); i++) {
       if (signals.get(i).format() != WfdbFormat.NONE
-          && !signals.get(i).file().equals(WfdbHeader.NOTHING)) {
+          && !signals.get(i).file().equals(WfdbHeader.NO_SAMPLES_NAME)) {
         byFile.computeIfAbsent(signals.get(i).file(), _ -> new ArrayList<>()).add(i);
       }
     }
@@ -232,7 +232,7 @@ final class WfdbReader implements SignalReader {
     for (int i = 0; i < keys.size(); i++) {
       Signal signal = segment.signals().get(i);
       double resolution = 1 / Math.abs(signal.gain());
-      Channel known = channels.get(keys.get(i));
+      Channel existing = channels.get(keys.get(i));
       // A layout segment only declares a signal, often without a gain, so take the unit from the
       // first segment that has samples.
       boolean first = signal.format() != WfdbFormat.NONE && channelsWithSamples.add(keys.get(i));
@@ -241,17 +241,17 @@ final class WfdbReader implements SignalReader {
             signal.name()
                 + " is uncalibrated, because its gain is 0 or missing: its values are steps of the converter");
       }
-      if (known == null) {
+      if (existing == null) {
         frameOffsets.put(keys.get(i), frameSamples);
         frameSamples += signal.samplesPerFrame();
-      } else if (known.samplesPerFrame() != signal.samplesPerFrame()
-          || !(first || known.unit().equalsIgnoreCase(signal.unit()))) {
+      } else if (existing.samplesPerFrame() != signal.samplesPerFrame()
+          || !(first || existing.unit().equalsIgnoreCase(signal.unit()))) {
         throw new UnreadableTableException(
             segment.file(),
             signal.name() + " has another rate or unit than in the segments before",
             "analyse the segments one by one");
       } else {
-        resolution = Math.min(resolution, known.resolution());
+        resolution = Math.min(resolution, existing.resolution());
       }
       channels.put(
           keys.get(i),

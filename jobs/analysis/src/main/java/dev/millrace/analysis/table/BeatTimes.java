@@ -19,7 +19,8 @@ final class BeatTimes implements Algorithm {
   BeatTimes(Template template, Timeline timeline, Output output, Findings findings)
       throws IOException {
     this.timeline = timeline;
-    this.analysis = new IntervalAnalysis("beats", timeline::at, template, output, findings);
+    this.analysis =
+        new IntervalAnalysis("beats", timeline::formatSeconds, template, output, findings);
   }
 
   @Override

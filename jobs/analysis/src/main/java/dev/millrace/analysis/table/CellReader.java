@@ -58,9 +58,10 @@ final class CellReader {
   /// Creates a reader for one field.
   ///
   /// @param index the field's index in the table's `Fields`
-  /// @param item whether the field comes from a table with one row per measurement, where it may
-  ///   have both numbers and texts
-  CellReader(int index, Field field, boolean item, MissingCodes missing, char decimalMark) {
+  /// @param isMeasurementItem whether the field comes from a table with one row per measurement,
+  ///   where it may have both numbers and texts
+  CellReader(
+      int index, Field field, boolean isMeasurementItem, MissingCodes missing, char decimalMark) {
     Column column = field.column();
     this.index = index;
     this.field = field;
@@ -72,15 +73,15 @@ final class CellReader {
     this.noSignal =
         column.noSignal().stream()
             .mapToDouble(code -> code)
-            .filter(code -> column.noSignalWith().isEmpty() || !column.inRange(code))
+            .filter(code -> column.noSignalWith().isEmpty() || !column.isPossibleValue(code))
             .toArray();
     this.outOfRangeState =
         column.outside().equals(Optional.of(Column.Outside.FLAG))
             ? Cells.State.FLAGGED
             : Cells.State.IMPOSSIBLE;
     this.unparsedTextState =
-        item && !field.hasRules() ? Cells.State.TEXT : Cells.State.NOT_A_NUMBER;
-    this.unit = Units.key(column.unit().orElse(""));
+        isMeasurementItem && !field.hasRules() ? Cells.State.TEXT : Cells.State.NOT_A_NUMBER;
+    this.unit = Units.comparisonKey(column.unit().orElse(""));
     this.temperature =
         column.news2().equals(Optional.of(Column.Parameter.TEMPERATURE))
             && column.outside().isEmpty();
@@ -172,18 +173,18 @@ final class CellReader {
       into.add(index, Cells.State.TEXT, meaning, text);
     } else {
       Quantity.of(text)
-          .filter(quantity -> Units.key(quantity.unit()).equals(unit))
+          .filter(quantity -> Units.comparisonKey(quantity.unit()).equals(unit))
           .map(quantity -> Numbers.parse(quantity.number(), decimalMark))
           .filter(Double::isFinite)
-          .ifPresentOrElse(number -> add(number, into), () -> readOther(text, into));
+          .ifPresentOrElse(number -> add(number, into), () -> readNonNumericText(text, into));
     }
   }
 
-  private void readOther(String text, Cells into) {
-    List<String> several = Field.numbers(text);
-    if (!several.isEmpty() && into.size() + several.size() <= MAX_CELLS_OF_ROW) {
-      several.stream()
-          .limit(field.use() == Field.Use.FIRST_NUMBER ? 1 : several.size())
+  private void readNonNumericText(String text, Cells into) {
+    List<String> numbers = Field.numbers(text);
+    if (!numbers.isEmpty() && into.size() + numbers.size() <= MAX_CELLS_OF_ROW) {
+      numbers.stream()
+          .limit(field.use() == Field.Use.FIRST_NUMBER ? 1 : numbers.size())
           .forEach(one -> readNumber(Numbers.parse(one.replace(',', '.'), '.'), into));
       return;
     }
@@ -191,8 +192,8 @@ final class CellReader {
     Quantity.Bound bound = Quantity.Bound.of(text).orElse(null);
     if (column.low().isEmpty() && column.high().isEmpty()) {
       into.add(index, unparsedTextState, Double.NaN, text);
-    } else if (Quantity.marked(text).isPresent()) {
-      add(Quantity.marked(text).orElseThrow().value(), into);
+    } else if (Quantity.parseFlagged(text).isPresent()) {
+      add(Quantity.parseFlagged(text).orElseThrow().value(), into);
     } else if (bound == null) {
       into.add(
           index,
@@ -224,14 +225,14 @@ final class CellReader {
     }
   }
 
-  private void add(double written, Cells into) {
+  private void add(double rawValue, Cells into) {
     for (double code : noSignal) {
-      if (written == code) {
-        into.add(index, Cells.State.NO_SIGNAL, written, "");
+      if (rawValue == code) {
+        into.add(index, Cells.State.NO_SIGNAL, rawValue, "");
         return;
       }
     }
-    double value = field.scale().apply(written);
+    double value = field.scale().apply(rawValue);
     boolean possible = value >= min && value <= max && (!oxygen || oxygenUnit.isPossible(value));
     // Ward charts mix °C and °F in one column. Body temperatures in the two units don't overlap, so
     // they can be converted.
@@ -240,13 +241,13 @@ final class CellReader {
           index,
           Cells.State.INFERRED,
           Math.rint((value - 32) / 1.8 * 100) / 100,
-          CsvWriter.plain(written));
+          CsvWriter.plain(rawValue));
     } else if (!possible && temperature && unit.equals("°f") && value > 32 && value <= 43) {
       into.add(
           index,
           Cells.State.INFERRED,
           Math.rint(value * 180 + 3200) / 100,
-          CsvWriter.plain(written));
+          CsvWriter.plain(rawValue));
     } else {
       into.add(index, possible ? Cells.State.VALUE : outOfRangeState, value, "");
     }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// one person at one time), which it passes to the analysis algorithms. Both are done in blocks, in
 /// parallel if the worker has free task slots. Not thread-safe.
 final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
-  private static final int MAX_ROWS_AT_A_TIME = 256;
+  private static final int MAX_ROWS_PER_MOMENT = 256;
   private static final int BLOCK_BYTES = 1 << 18;
 
   private final Fields fields;
@@ -82,7 +82,7 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
 
     cleaned.writeHeader(file);
     this.writing = output.inParallel(file::write);
-    this.computing = output.inSequence(changeLog::kept);
+    this.computing = output.inSequence(changeLog::countKept);
     this.looseSensorCodes =
         fields.all().stream()
             .map(field -> field.column().noSignal().stream().mapToDouble(code -> code).toArray())
@@ -90,7 +90,7 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
   }
 
   /// The number of kept rows that have text in place of a number.
-  long damaged() {
+  long rowsWithNonNumbers() {
     return damaged;
   }
 
@@ -98,8 +98,8 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
   public void add(Reading row) throws IOException {
     if (rows.size() > momentStart
         && (rowsAreSamples
-            || !row.simultaneous(rows.getLast())
-            || rows.size() - momentStart == MAX_ROWS_AT_A_TIME)) {
+            || !row.hasSamePersonAndTime(rows.getLast())
+            || rows.size() - momentStart == MAX_ROWS_PER_MOMENT)) {
       endMoment();
       if (blockBytes >= BLOCK_BYTES) {
         endBlock();
@@ -111,7 +111,7 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
   @Override
   public void addFollowing(Reading first, EvenRows following) throws IOException {
     endMoment();
-    append(first.with(following), following.count());
+    append(first.withFollowing(following), following.count());
     moments.add(algorithm -> algorithm.addAll(first.person(), following));
     momentStart = rows.size();
     if (blockBytes >= BLOCK_BYTES) {
@@ -145,7 +145,7 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
       pulseCodes.add(rows.get(i));
     }
     for (int i = momentStart; i < rows.size(); i++) {
-      pulseCodes.drop(rows.get(i));
+      pulseCodes.dropStatusCodes(rows.get(i));
       logUnusualCells(rows.get(i));
     }
     Reading last = rows.getLast();
@@ -193,7 +193,7 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
 
   private void logUnusualCells(Reading row) throws IOException {
     Cells cells = row.cells();
-    boolean text = false;
+    boolean hasNonNumber = false;
     for (int i = 0; i < cells.size(); i++) {
       for (double code : looseSensorCodes[cells.field(i)]) {
         if (cells.value(i) == code) {
@@ -202,10 +202,10 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
       }
       if (cells.state(i) != Cells.State.VALUE) {
         logCell(row.line(), cells.get(i));
-        text |= cells.state(i) == Cells.State.NOT_A_NUMBER;
+        hasNonNumber |= cells.state(i) == Cells.State.NOT_A_NUMBER;
       }
     }
-    damaged += text ? 1 : 0;
+    damaged += hasNonNumber ? 1 : 0;
   }
 
   private void resolveLooseSensorCode(Reading row, int index) {
@@ -213,11 +213,11 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
     boolean loose =
         cellsOfMoment().list().stream()
             .filter(cell -> cell.state() == Cells.State.NO_SIGNAL)
-            .map(cell -> Column.fold(fields.column(cell.field()).name()))
-            .anyMatch(
-                name -> column.noSignalWith().stream().map(Column::fold).anyMatch(name::equals));
+            .map(cell -> Column.normalizeName(fields.column(cell.field()).name()))
+            .anyMatch(name ->
+                column.noSignalWith().stream().map(Column::normalizeName).anyMatch(name::equals));
     if (loose) {
-      row.cells().change(index, Cells.State.NO_SIGNAL);
+      row.cells().setState(index, Cells.State.NO_SIGNAL);
     } else {
       changeLog.countForWarning(
           column.name() + ": kept, but may mean a loose sensor",

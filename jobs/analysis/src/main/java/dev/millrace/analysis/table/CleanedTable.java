@@ -42,7 +42,7 @@ final class CleanedTable {
     Stream.concat(header.person().stream(), header.key().stream())
         .map(header.names()::get)
         .forEach(csv::text);
-    if (!header.wide()) {
+    if (!header.isWide()) {
       csv.text("channel").text("value").text("unit");
     }
     IntStream.range(0, columnFields)
@@ -63,13 +63,13 @@ final class CleanedTable {
       if (following == null) {
         write(csv.text(times.write(row.micros())), row);
       } else {
-        writeAll(row.labels(), following, times, bytes);
+        writeBlock(row.labels(), following, times, bytes);
       }
     }
     return bytes.toByteArray();
   }
 
-  private void writeAll(List<String> labels, EvenRows rows, TimeWriter times, OutputStream out)
+  private void writeBlock(List<String> labels, EvenRows rows, TimeWriter times, OutputStream out)
       throws IOException {
     var quoted = new ByteArrayOutputStream();
     CsvWriter csv = new CsvWriter(quoted).text("");
@@ -100,13 +100,13 @@ final class CleanedTable {
   /// Writes a scaled value from [EvenRows] as a decimal without trailing zeros, and returns the
   /// index after its last character.
   private static int writeNumber(int scaled, byte[] text, int from) {
-    int whole = scaled / EvenRows.SCALE;
+    int integerPart = scaled / EvenRows.SCALE;
     int end = from + 1;
-    for (int power = 10; power <= whole; power *= 10) {
+    for (int power = 10; power <= integerPart; power *= 10) {
       end++;
     }
-    for (int at = end - 1; at >= from; at--, whole /= 10) {
-      text[at] = (byte) ('0' + whole % 10);
+    for (int at = end - 1; at >= from; at--, integerPart /= 10) {
+      text[at] = (byte) ('0' + integerPart % 10);
     }
     int rest = scaled % EvenRows.SCALE;
     if (rest > 0) {
@@ -125,7 +125,7 @@ final class CleanedTable {
       csv.text(label);
     }
     Cells cells = row.cells();
-    int next = header.wide() ? 0 : writeItem(csv, cells);
+    int next = header.isWide() ? 0 : writeItem(csv, cells);
     for (int field = 0; field < columnFields; field++) {
       if (next == cells.size() || cells.field(next) != field) {
         csv.text("");

@@ -123,7 +123,7 @@ final class ClockSteps {
       if (row.micros() <= step.fromMicros) {
         step.micros[step.probes] = row.micros();
         step.hashes[step.probes++] = hash(row);
-        measured(row).forEach(cell -> step.fields.set(cell.field()));
+        keptNumericCells(row).forEach(cell -> step.fields.set(cell.field()));
       }
       if (state.rowsInOrder == MIN_RUN && step.probes >= MIN_PROBES) {
         state.steps.add(step);
@@ -156,19 +156,23 @@ final class ClockSteps {
     return current;
   }
 
-  private Stream<Cells.Cell> measured(Reading row) {
+  private Stream<Cells.Cell> keptNumericCells(Reading row) {
     return row.cells().list().stream()
         .filter(cell -> cell.state().kept() && fields.column(cell.field()).numeric());
   }
 
   private int hash(Reading row) {
-    return measured(row).map(cell -> cell.field() + "=" + cell.written()).toList().hashCode();
+    return keptNumericCells(row)
+        .map(cell -> cell.field() + "=" + cell.written())
+        .toList()
+        .hashCode();
   }
 
   /// Determines which backward steps were real clock changes, and reports them.
   ///
   /// @return whether there were any
-  boolean decide(ExternalSort rows, RowChangeLog changeLog, TimeWriter clock) throws IOException {
+  boolean detectClockChanges(ExternalSort rows, RowChangeLog changeLog, TimeWriter clock)
+      throws IOException {
     // Ignore series whose rows are unordered, since those have short increasing runs by chance.
     states
         .values()
@@ -182,7 +186,7 @@ final class ClockSteps {
         if (row.line() < step.line
             && row.micros() >= step.micros[0]
             && row.micros() <= step.micros[step.probes - 1]
-            && measured(row).anyMatch(cell -> step.fields.get(cell.field()))) {
+            && keptNumericCells(row).anyMatch(cell -> step.fields.get(cell.field()))) {
           step.compare(row.micros(), hash(row));
         }
       }
@@ -210,7 +214,7 @@ final class ClockSteps {
   }
 
   /// Returns the row with its stretch number, which is how many times its series' clock was set
-  /// back before it. Call this after [#decide].
+  /// back before it. Call this after [#detectClockChanges].
   Reading withStretchNumber(Reading row) {
     int stretch = 0;
     for (Step step : state(row).steps) {

@@ -40,7 +40,7 @@ final class Duplicates implements ExternalSort.Sink {
   private final TimeWriter timeWriter;
   private final RowChangeLog changeLog;
   private final boolean conflictFails;
-  private final ExternalSort.Sink kept;
+  private final ExternalSort.Sink downstream;
   private final Set<Integer> notCompared = new HashSet<>();
   private final Map<Integer, Cell> keptCellsByField = new HashMap<>();
   private final Map<String, Long> lineOfText = new HashMap<>();
@@ -51,25 +51,25 @@ final class Duplicates implements ExternalSort.Sink {
       TimeWriter timeWriter,
       RowChangeLog changeLog,
       boolean conflictFails,
-      ExternalSort.Sink kept) {
+      ExternalSort.Sink downstream) {
     this.file = layout.table().file();
     this.layout = layout;
     this.timeWriter = timeWriter;
     this.changeLog = changeLog;
     this.conflictFails = conflictFails;
-    this.kept = kept;
-    IntStream.of(layout.fields().where(field -> field.use() == Field.Use.ROW_NUMBER))
+    this.downstream = downstream;
+    IntStream.of(layout.fields().indexesWhere(field -> field.use() == Field.Use.ROW_NUMBER))
         .forEach(notCompared::add);
   }
 
   @Override
   public void add(Reading row) throws IOException {
     Reading earlier = firstRowOfKey;
-    if (earlier == null || !earlier.hasKeyOf(row)) {
+    if (earlier == null || !earlier.hasSameSeriesAndTime(row)) {
       beginNewKey(row);
       return;
     }
-    if (!layout.header().wide() && row.cells().state(0) == State.TEXT) {
+    if (!layout.header().isWide() && row.cells().state(0) == State.TEXT) {
       addText(row, earlier);
       return;
     }
@@ -88,7 +88,7 @@ final class Duplicates implements ExternalSort.Sink {
           && before.state().kept()
           && !cell.equals(before)
           && !earlier.cells().list().contains(cell)) {
-        conflict(row, earlier);
+        handleConflict(row, earlier);
         return;
       }
     }
@@ -97,19 +97,20 @@ final class Duplicates implements ExternalSort.Sink {
       return;
     }
     if (added.size() < row.cells().list().size()) {
-      changeLog.note(
+      changeLog.logChange(
           row.line(),
           "",
           "only the values that line " + earlier.line() + " lacks are kept",
           text(row));
     }
     added.forEach(cell -> keptCellsByField.put(cell.field(), cell));
-    kept.add(new Reading(row.series(), row.stretch(), row.micros(), row.line(), Cells.of(added)));
+    downstream.add(
+        new Reading(row.series(), row.stretch(), row.micros(), row.line(), Cells.of(added)));
   }
 
   @Override
   public void addFollowing(Reading head, EvenRows rows) throws IOException {
-    kept.addFollowing(head, rows);
+    downstream.addFollowing(head, rows);
   }
 
   /// Adds a text value in a table with one row per measurement. A measurement may have several
@@ -117,20 +118,20 @@ final class Duplicates implements ExternalSort.Sink {
   /// duplicates.
   private void addText(Reading row, Reading earlier) throws IOException {
     lineOfText.put(earlier.cells().text(0), earlier.line());
-    Long equal =
+    Long duplicatedLine =
         lineOfText.size() < MAX_TEXTS
             ? lineOfText.putIfAbsent(row.cells().text(0), row.line())
             : null;
-    if (equal == null) {
-      kept.add(row);
+    if (duplicatedLine == null) {
+      downstream.add(row);
     } else {
-      addDuplicate(row, equal);
+      addDuplicate(row, duplicatedLine);
     }
   }
 
   /// Keeps a waveform sample, even if it has the same time as the previous one.
   void addSample(Reading row) throws IOException {
-    if (firstRowOfKey != null && firstRowOfKey.hasKeyOf(row)) {
+    if (firstRowOfKey != null && firstRowOfKey.hasSameSeriesAndTime(row)) {
       changeLog.countForWarning(
           "samples with the time of the one before are kept in the order of the file",
           row.line(),
@@ -140,11 +141,11 @@ final class Duplicates implements ExternalSort.Sink {
   }
 
   void addDuplicate(Reading row, long equalLine) throws IOException {
-    changeLog.duplicate(row.line(), equalLine, text(row));
+    changeLog.logDuplicate(row.line(), equalLine, text(row));
   }
 
   /// Returns the cells that are compared to decide whether two rows are duplicates.
-  List<Cell> compared(Reading row) {
+  List<Cell> comparedCells(Reading row) {
     return row.cells().list().stream().filter(cell -> !notCompared.contains(cell.field())).toList();
   }
 
@@ -152,17 +153,17 @@ final class Duplicates implements ExternalSort.Sink {
     firstRowOfKey = row;
     keptCellsByField.clear();
     lineOfText.clear();
-    kept.add(row);
+    downstream.add(row);
   }
 
-  private void conflict(Reading row, Reading earlier) throws IOException {
+  private void handleConflict(Reading row, Reading earlier) throws IOException {
     if (conflictFails) {
       throw new UnreadableTableException(
           file,
           "lines " + earlier.line() + " and " + row.line() + " have the same key and other values",
           "correct one, or change duplicates.conflict in the template");
     } else {
-      changeLog.conflict(row.line(), earlier.line(), text(row));
+      changeLog.logConflict(row.line(), earlier.line(), text(row));
       List<Cell> lost =
           row.cells().list().stream()
               .filter(cell -> !cell.equals(keptCellsByField.get(cell.field())))

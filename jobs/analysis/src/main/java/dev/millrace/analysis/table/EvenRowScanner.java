@@ -57,7 +57,7 @@ final class EvenRowScanner {
   /// to that row, or null if there are too few. The last evenly spaced row is left out of the
   /// block, because the row after it may be its duplicate.
   @Nullable EvenRows scan(List<Table.Row> rows, int index, RowReader.Valid first) {
-    if (!prepare(rows.get(index), first.cells())) {
+    if (!learnRowPattern(rows.get(index), first.cells())) {
       return null;
     }
     size = 0;
@@ -85,7 +85,7 @@ final class EvenRowScanner {
   }
 
   @SuppressWarnings("ReferenceEquality") // Another list means that the columns were rearranged.
-  private boolean prepare(Table.Row row, Cells cells) {
+  private boolean learnRowPattern(Table.Row row, Cells cells) {
     Rows.Line line = row.line();
     if (cells.size() == 0
         || !(row.cells() instanceof PlainCells plain)
@@ -170,7 +170,9 @@ final class EvenRowScanner {
     if (stamp == DateText.NONE || time.indexOf('"') >= 0) {
       return -1;
     }
-    if (end - from == ISO_CHARS && DateText.iso(time) == stamp >> 1 && seconds(text, end) > 0) {
+    if (end - from == ISO_CHARS
+        && DateText.parseIso(time) == stamp >> 1
+        && seconds(text, end) > 0) {
       minutePrefix = time.substring(0, ISO_CHARS - 2);
       minuteStamp = stamp - STAMPS_PER_SECOND * seconds(text, end);
     }

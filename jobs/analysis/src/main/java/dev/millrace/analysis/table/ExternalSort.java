@@ -45,7 +45,7 @@ final class ExternalSort {
     /// same person has the same time as a row in the block.
     default void addFollowing(Reading first, EvenRows rows) throws IOException {
       for (int i = 0; i < rows.count(); i++) {
-        add(first.follower(rows, i));
+        add(first.followingRow(rows, i));
       }
     }
   }
@@ -149,7 +149,7 @@ final class ExternalSort {
 
   private static void emit(Reading reading, Sink sink) throws IOException {
     EvenRows following = reading.following();
-    sink.add(following == null ? reading : reading.with(null));
+    sink.add(following == null ? reading : reading.withFollowing(null));
     if (following != null) {
       sink.addFollowing(reading, following);
     }
@@ -164,8 +164,8 @@ final class ExternalSort {
         && other != null
         && other.head().person().equals(head.person())
         && other.head().micros() <= rows.micros(rows.count() - 1)) {
-      sink.add(head.with(null));
-      run.last = head.follower(rows, 0).with(rows.withoutFirst());
+      sink.add(head.withFollowing(null));
+      run.last = head.followingRow(rows, 0).withFollowing(rows.withoutFirst());
       return true;
     }
     emit(head, sink);

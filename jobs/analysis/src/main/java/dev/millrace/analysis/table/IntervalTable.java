@@ -27,7 +27,11 @@ final class IntervalTable implements Algorithm {
     this.timeline = timeline;
     this.analysis =
         new IntervalAnalysis(
-            intervals.column().name(), timeline::at, layout.template(), output, findings);
+            intervals.column().name(),
+            timeline::formatSeconds,
+            layout.template(),
+            output,
+            findings);
   }
 
   @Override

@@ -14,7 +14,8 @@ import java.io.IOException;
 record PressureColumn(int field, Timeline timeline, ArterialWave wave) implements Algorithm {
   static boolean isArterialPressure(Field field) {
     Column column = field.column();
-    return column.numeric() && ArterialWave.isNamed(column.name(), column.unit().orElse(""));
+    return column.numeric()
+        && ArterialWave.isArterialPressure(column.name(), column.unit().orElse(""));
   }
 
   @Override

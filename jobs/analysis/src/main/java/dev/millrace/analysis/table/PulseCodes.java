@@ -34,7 +34,7 @@ final class PulseCodes {
 
   PulseCodes(Fields fields) {
     this.fields = fields;
-    int[] found = fields.where(field -> isPulse(field.column()));
+    int[] found = fields.indexesWhere(field -> isPulse(field.column()));
     this.pulseFields = found.length > 1 ? found : new int[0];
     this.rates = new double[pulseFields.length];
     this.rows = new Reading[pulseFields.length];
@@ -44,7 +44,8 @@ final class PulseCodes {
     return column.news2().equals(Optional.of(Column.Parameter.PULSE));
   }
 
-  /// Records the rates in a row. Call this for all rows with the same time before calling [#drop].
+  /// Records the rates in a row. Call this for all rows with the same time before calling
+  /// [#dropStatusCodes].
   void add(Reading row) {
     for (int i = 0; pulseFields.length > 0 && i < row.cells().size(); i++) {
       int pulse = Arrays.binarySearch(pulseFields, row.cells().field(i));
@@ -58,7 +59,7 @@ final class PulseCodes {
   /// Marks a row's heart rates as "no signal" if they are status codes. A rate is a code if it is
   /// below `MIN_RATE` or a known no-signal value, and differs from the other sensor's rate by more
   /// than a factor of two.
-  void drop(Reading row) {
+  void dropStatusCodes(Reading row) {
     Cells cells = row.cells();
     for (int i = 0; pulseFields.length > 0 && i < cells.size(); i++) {
       if (cells.state(i) == Cells.State.VALUE
@@ -66,7 +67,7 @@ final class PulseCodes {
           && (cells.value(i) < MIN_RATE
               || fields.column(cells.field(i)).noSignal().contains(cells.value(i)))
           && isContradicted(row, cells.value(i))) {
-        cells.change(i, Cells.State.NO_SIGNAL);
+        cells.setState(i, Cells.State.NO_SIGNAL);
       }
     }
   }

@@ -29,12 +29,12 @@ record Reading(
     this(series, stretch, micros, line, cells, null);
   }
 
-  Reading with(@Nullable EvenRows rows) {
+  Reading withFollowing(@Nullable EvenRows rows) {
     return new Reading(series, stretch, micros, line, cells, rows);
   }
 
   /// Returns the row at `index` in the block `rows`, which follows this row in the file.
-  Reading follower(EvenRows rows, int index) {
+  Reading followingRow(EvenRows rows, int index) {
     return new Reading(series, stretch, rows.micros(index), line + 1 + index, rows.cells(index));
   }
 
@@ -64,12 +64,12 @@ record Reading(
   }
 
   /// Whether both rows belong to the same person and time.
-  boolean simultaneous(Reading other) {
+  boolean hasSamePersonAndTime(Reading other) {
     return micros == other.micros && stretch == other.stretch && person().equals(other.person());
   }
 
-  boolean hasKeyOf(Reading other) {
-    return simultaneous(other) && series.equals(other.series);
+  boolean hasSameSeriesAndTime(Reading other) {
+    return hasSamePersonAndTime(other) && series.equals(other.series);
   }
 
   /// Returns an upper estimate of this reading's size on the heap.

@@ -40,10 +40,10 @@ final class RejectedRowInspector {
   /// Adds a rejected row. Only the interpretations that yield the most plausible values are
   /// considered.
   void add(long line, List<Guess> guesses) {
-    long most = guesses.stream().mapToLong(this::countPlausibleValues).max().orElse(0);
+    long maxPlausible = guesses.stream().mapToLong(this::countPlausibleValues).max().orElse(0);
     for (Guess guess : guesses) {
       String values =
-          countPlausibleValues(guess) < most
+          countPlausibleValues(guess) < maxPlausible
               ? ""
               : guess.cells.list().stream()
                   .filter(this::isAbnormal)
@@ -75,7 +75,7 @@ final class RejectedRowInspector {
     Field field = fields.all().get(cell.field());
     Column column = field.column();
     double value = cell.number();
-    if (field.use().intervals()) {
+    if (field.use().isRrIntervals()) {
       double seconds = field.use() == Field.Use.SECOND_INTERVALS ? value : value / 1000;
       return seconds > 0 && (seconds < 0.6 || seconds > 1.2);
     }
@@ -83,7 +83,7 @@ final class RejectedRowInspector {
       case OFF_SCALE -> true;
       case MISSING, IMPOSSIBLE -> false;
       case NO_SIGNAL -> value == 0 && column.news2().equals(Optional.of(Column.Parameter.PULSE));
-      case TEXT, NOT_A_NUMBER -> value > 0 || ChartedTexts.namesAlarm(cell.text());
+      case TEXT, NOT_A_NUMBER -> value > 0 || ChartedTexts.mentionsAlarm(cell.text());
       case VALUE, FLAGGED, INFERRED ->
           column.isBeyondLimits(value) || News2.points(column, value) > 1;
     };

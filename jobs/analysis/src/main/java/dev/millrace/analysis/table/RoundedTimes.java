@@ -81,7 +81,7 @@ final class RoundedTimes implements ExternalSort.Sink {
         finish();
       } else if (last.micros() != row.micros()) {
         long step = row.micros() - last.micros();
-        endStamp(clock.isGap(step, stepMicros, rowsOfTimestamp.size()) ? stepMicros : step);
+        endTimestamp(clock.isGap(step, stepMicros, rowsOfTimestamp.size()) ? stepMicros : step);
       } else if (waitingBytes > 2 * MAX_WAITING_BYTES) {
         finish();
       }
@@ -94,19 +94,19 @@ final class RoundedTimes implements ExternalSort.Sink {
   void finish() throws IOException {
     if (!rowsOfTimestamp.isEmpty()) {
       ties = MAX_TIES;
-      endStamp(stepMicros);
+      endTimestamp(stepMicros);
     }
     emitWaitingRows();
     surplus = 0;
   }
 
-  private void endStamp(long nextStepMicros) throws IOException {
-    double fitting = clock.samples(stepMicros + nextStepMicros) / 2;
+  private void endTimestamp(long nextStepMicros) throws IOException {
+    double expectedSamples = clock.samplesIn(stepMicros + nextStepMicros) / 2;
     stepMicros = nextStepMicros;
-    if (steadyRate && Math.abs(fitting - 1) < 0.001) {
+    if (steadyRate && Math.abs(expectedSamples - 1) < 0.001) {
       rowsOfTimestamp.forEach(entry -> entry.verdict = Verdict.BY_KEY);
     } else {
-      surplus += (rowsOfTimestamp.size() == 1 ? 1 : markEqualRows()) - fitting;
+      surplus += (rowsOfTimestamp.size() == 1 ? 1 : markEqualRows()) - expectedSamples;
     }
     waiting.addAll(rowsOfTimestamp);
     rowsOfTimestamp.clear();
@@ -128,15 +128,15 @@ final class RoundedTimes implements ExternalSort.Sink {
   private int markEqualRows() {
     Map<List<Cells.Cell>, Long> lines = new HashMap<>();
     long lastLine = rowsOfTimestamp.getFirst().row.line();
-    boolean far = false;
+    boolean fromOtherPartOfFile = false;
     int samples = 0;
     for (Entry entry : rowsOfTimestamp) {
-      far |= entry.row.line() - lastLine > NEAR_LINES;
+      fromOtherPartOfFile |= entry.row.line() - lastLine > NEAR_LINES;
       lastLine = entry.row.line();
-      Long equal = lines.put(duplicates.compared(entry.row), lastLine);
+      Long equal = lines.put(duplicates.comparedCells(entry.row), lastLine);
       if (equal != null) {
         entry.equalLine = equal;
-        if (far) {
+        if (fromOtherPartOfFile) {
           entry.verdict = Verdict.DUPLICATE;
           continue;
         }

@@ -39,13 +39,13 @@ final class RowChangeLog {
     this.changes = output.csv("changes.csv", "line", "column", "reason", "text");
   }
 
-  void kept(int rows) {
+  void countKept(int rows) {
     kept += rows;
   }
 
   void reject(long line, String reason, String text) throws IOException {
     rejected++;
-    rejected(line, reason, text);
+    writeReject(line, reason, text);
     if (firstReject.isEmpty()) {
       firstReject =
           Optional.of(
@@ -59,33 +59,33 @@ final class RowChangeLog {
     return firstReject;
   }
 
-  void conflict(long line, long keptLine, String text) throws IOException {
+  void logConflict(long line, long keptLine, String text) throws IOException {
     conflicts++;
     rejects.number(line).text("conflict with line " + keptLine).text(text).endRow();
     countForWarning(
         "rows rejected: conflict, another row has the same key and other values", line, text);
   }
 
-  private void rejected(long line, String reason, String text) throws IOException {
+  private void writeReject(long line, String reason, String text) throws IOException {
     rejects.number(line).text(reason).text(text).endRow();
     countForWarning("rows rejected: " + reason, line, text);
   }
 
-  void duplicate(long line, long keptLine, String text) throws IOException {
+  void logDuplicate(long line, long keptLine, String text) throws IOException {
     duplicates++;
-    note(line, "", "duplicate of line " + keptLine, text);
+    logChange(line, "", "duplicate of line " + keptLine, text);
   }
 
   /// Logs a changed or suspicious value in `changes.csv`, and counts it towards a warning in the
   /// report.
   void logValueWithWarning(long line, String column, String reason, String text)
       throws IOException {
-    note(line, column, reason, text);
+    logChange(line, column, reason, text);
     countForWarning(column + ": " + reason, line, text);
   }
 
   /// Logs an entry in `changes.csv` without raising a warning.
-  void note(long line, String column, String reason, String text) throws IOException {
+  void logChange(long line, String column, String reason, String text) throws IOException {
     changes.number(line).text(column).text(reason).text(text).endRow();
   }
 
@@ -102,10 +102,10 @@ final class RowChangeLog {
   /// Adds the row counts to `findings`, along with one warning for each kind of problem.
   void addTo(Findings findings) {
     inspector.addTo(findings);
-    findings.kept(kept);
-    findings.duplicates(duplicates);
-    findings.rejected(rejected);
-    findings.conflicts(conflicts);
+    findings.countKept(kept);
+    findings.countDuplicates(duplicates);
+    findings.countRejected(rejected);
+    findings.countConflicts(conflicts);
     tallies.forEach((what, tally) ->
         findings.warn(
             new Warning(

@@ -66,8 +66,8 @@ final class RowReader {
   private final int[] columns;
   private final char decimalMark;
   private final boolean linearClock;
-  private final CellReader[][] ofColumns;
-  private final Map<Header.Item, CellReader[]> ofItems = new HashMap<>();
+  private final CellReader[][] columnReaders;
+  private final Map<Header.Item, CellReader[]> itemReaders = new HashMap<>();
   private final Map<Header.Item, String> channels = new HashMap<>();
 
   RowReader(Layout layout) {
@@ -88,22 +88,27 @@ final class RowReader {
             && !fields.ofColumns().containsKey(time.columns().getFirst());
     var missing = new MissingCodes(layout.template());
     Function<List<Integer>, CellReader[]> readers =
-        own ->
-            own.stream()
+        fieldIndexes ->
+            fieldIndexes.stream()
                 .map(field ->
                     new CellReader(
                         field,
                         layout.fields().all().get(field),
-                        !layout.header().wide(),
+                        !layout.header().isWide(),
                         missing,
                         timing.clock().mark()))
                 .toArray(CellReader[]::new);
-    this.ofColumns = fields.ofColumns().values().stream().map(readers).toArray(CellReader[][]::new);
+    this.columnReaders =
+        fields.ofColumns().values().stream().map(readers).toArray(CellReader[][]::new);
     fields
         .ofItems()
-        .forEach((item, own) -> {
-          ofItems.put(item, readers.apply(own));
-          channels.put(item, own.size() > 1 ? item.name() : fields.column(own.getFirst()).name());
+        .forEach((item, fieldIndexes) -> {
+          itemReaders.put(item, readers.apply(fieldIndexes));
+          channels.put(
+              item,
+              fieldIndexes.size() > 1
+                  ? item.name()
+                  : fields.column(fieldIndexes.getFirst()).name());
         });
   }
 
@@ -111,7 +116,7 @@ final class RowReader {
   ///
   /// @param allowBlocks whether evenly spaced rows may be returned as one [Continued] block
   List<Outcome> read(List<Table.Row> rows, boolean allowBlocks) {
-    EvenRowScanner scanner = allowBlocks && linearClock && header.wide() ? scanner() : null;
+    EvenRowScanner scanner = allowBlocks && linearClock && header.isWide() ? scanner() : null;
     List<Outcome> outcomes = new ArrayList<>();
     Reading.Series last = null;
     int misses = 0;
@@ -140,7 +145,7 @@ final class RowReader {
   private EvenRowScanner scanner() {
     @Nullable CellReader[] readers = new CellReader[header.names().size()];
     for (int i = 0; i < columns.length; i++) {
-      readers[columns[i]] = ofColumns[i].length == 1 ? ofColumns[i][0] : null;
+      readers[columns[i]] = columnReaders[i].length == 1 ? columnReaders[i][0] : null;
     }
     return new EvenRowScanner(parser, time.columns().getFirst(), decimalMark, readers);
   }
@@ -190,20 +195,20 @@ final class RowReader {
   /// the measurement's name is not known.
   private @Nullable Cells cells(List<String> texts) {
     var cells = new Cells(Math.min(columns.length, 64));
-    if (!header.wide()) {
-      CellReader[] item = ofItems.get(header.item(texts));
+    if (!header.isWide()) {
+      CellReader[] item = itemReaders.get(header.item(texts));
       if (item == null) {
         return null;
       }
       read(texts.get(header.value()), item, cells);
     }
     for (int i = 0; i < columns.length; i++) {
-      if (ofColumns[i][0].readNumber(texts, columns[i], cells)) {
+      if (columnReaders[i][0].readNumber(texts, columns[i], cells)) {
         continue;
       }
       String text = texts.get(columns[i]);
-      if (!ofColumns[i][0].isEmpty(text)) {
-        read(text, ofColumns[i], cells);
+      if (!columnReaders[i][0].isEmpty(text)) {
+        read(text, columnReaders[i], cells);
       }
     }
     return cells;
@@ -238,11 +243,11 @@ final class RowReader {
 
   private boolean isSameSeries(Reading.Series series, List<String> texts) {
     for (int i = 0; i < labelColumns.length; i++) {
-      if (!PlainCells.has(texts, labelColumns[i], series.labels().get(i))) {
+      if (!PlainCells.cellEquals(texts, labelColumns[i], series.labels().get(i))) {
         return false;
       }
     }
-    return header.wide();
+    return header.isWide();
   }
 
   /// Returns the series of a row, or null if the row lacks its person.
@@ -251,7 +256,7 @@ final class RowReader {
     for (int column : labelColumns) {
       labels.add(Normalizer.normalize(texts.get(column), Normalizer.Form.NFC));
     }
-    if (!header.wide()) {
+    if (!header.isWide()) {
       labels.add(channels.getOrDefault(header.item(texts), ""));
     }
     List<String> person = labels.subList(0, header.person().size());

@@ -49,8 +49,8 @@ public final class TableAnalysis {
   private final Template.Conflict conflict;
   private final RowChangeLog changeLog;
   private final RowReader reader;
-  private final TimeReader clock;
-  private final ClockSteps steps;
+  private final TimeReader timeReader;
+  private final ClockSteps clockSteps;
   private ExternalSort sort;
   private long earliest = Long.MAX_VALUE;
   private @Nullable String firstPerson;
@@ -80,8 +80,8 @@ public final class TableAnalysis {
             .orElse(Template.Conflict.FIRST);
     this.changeLog = new RowChangeLog(output, layout.fields());
     this.reader = new RowReader(layout);
-    this.clock = new TimeReader(file, timing.clock());
-    this.steps = new ClockSteps(layout.fields(), layout.hasWaveformRate());
+    this.timeReader = new TimeReader(file, timing.clock());
+    this.clockSteps = new ClockSteps(layout.fields(), layout.hasWaveformRate());
     this.sort = newSort();
   }
 
@@ -129,7 +129,8 @@ public final class TableAnalysis {
   }
 
   private OptionalInt rrIntervalField() {
-    return IntStream.of(layout.fields().where(field -> field.use().intervals())).findFirst();
+    return IntStream.of(layout.fields().indexesWhere(field -> field.use().isRrIntervals()))
+        .findFirst();
   }
 
   private void read() throws IOException {
@@ -170,12 +171,12 @@ public final class TableAnalysis {
         case RowReader.Continued rows -> addToSort(rows);
         case RowReader.TitleOrHeader(Rows.Line line) -> {
           lastLine = line.number();
-          changeLog.note(line.number(), "", "title or header", line.text());
+          changeLog.logChange(line.number(), "", "title or header", line.text());
         }
         case RowReader.Rejected(Table.Row row, String reason) -> {
           Rows.Line line = row.line();
           changeLog.inspector.add(line.number(), reader.guesses(row));
-          clock.skip();
+          timeReader.skip();
           lastLine = line.number();
           changeLog.reject(line.number(), reason, line.text());
         }
@@ -186,20 +187,20 @@ public final class TableAnalysis {
   private void addToSort(RowReader.Continued rows) throws IOException {
     Reading first = accept(rows.first());
     if (first != null) {
-      EvenRows following = rows.following().after(first.micros());
+      EvenRows following = rows.following().shiftedToFollow(first.micros());
       if (!timing.sampling().isGap(following.stepMicros(), timing.sampling().stepMicros(), 1)
-          && steps.tryAddBlock(following)) {
+          && clockSteps.tryAddBlock(following)) {
         int count = following.count();
-        previous = first.follower(following, count - 1);
+        previous = first.followingRow(following, count - 1);
         lastLine += count;
         evenSteps += count;
         evenMicros += count * following.stepMicros();
         var _ =
-            clock.read(
+            timeReader.read(
                 rows.first().stamp() + 2L * count * following.stepMicros(),
                 first.series(),
                 lastLine);
-        sort.add(first.with(following));
+        sort.add(first.withFollowing(following));
         return;
       }
       sort.add(first);
@@ -210,7 +211,7 @@ public final class TableAnalysis {
   /// Resolves a row's time and converts the row to a [Reading]. Returns null if the row is rejected
   /// because its time is invalid.
   private @Nullable Reading accept(RowReader.Valid row) throws IOException {
-    long micros = clock.read(row.stamp(), row.series(), row.line());
+    long micros = timeReader.read(row.stamp(), row.series(), row.line());
     if (micros == DateText.NONE) {
       changeLog.reject(row.line(), "not a valid time", row.text());
       changeLog.inspector.add(
@@ -238,7 +239,7 @@ public final class TableAnalysis {
       recordStep(previous, reading);
     }
     previous = reading;
-    steps.add(reading);
+    clockSteps.add(reading);
     return reading;
   }
 
@@ -254,7 +255,7 @@ public final class TableAnalysis {
 
   private void analyse(Function<String, OutputStream> cleanedFile) throws IOException {
     layout.warnings().forEach(findings::warn);
-    long damaged;
+    long damagedRows;
     try {
       if (earliest == Long.MAX_VALUE) {
         throw changeLog
@@ -270,15 +271,15 @@ public final class TableAnalysis {
       }
       for (Field field : layout.fields().all()) {
         if (field.hasRules() && !field.listed()) {
-          changeLog.note(
+          changeLog.logChange(
               layout.table().start().lastLine(),
               field.column().name(),
               "known by the words of its name",
               field.source());
         }
       }
-      separateStretches();
-      damaged =
+      separateClockResets();
+      damagedRows =
           clean(
               layout.template().writesCleaned()
                   ? cleanedFile.apply("cleaned.csv")
@@ -286,13 +287,13 @@ public final class TableAnalysis {
     } finally {
       changeLog.addTo(findings);
     }
-    damaged += findings.rejectedRows();
+    damagedRows += findings.rejectedRows();
     double share = layout.template().damageThreshold();
-    if (damaged > share * findings.rowsIn()) {
+    if (damagedRows > share * findings.rowsIn()) {
       throw new UnreadableTableException(
           file,
           "%s of %s rows are damaged, and the template allows a share of %s"
-              .formatted(damaged, findings.rowsIn(), CsvWriter.plain(share)),
+              .formatted(damagedRows, findings.rowsIn(), CsvWriter.plain(share)),
           "see rejects.csv and changes.csv, or raise maxDamaged");
     }
   }
@@ -300,11 +301,12 @@ public final class TableAnalysis {
   /// If the recording's clock was set back, sorts the rows again so that the sections before and
   /// after the change stay separate. This is skipped if the template prefers later rows or forbids
   /// conflicts, because it has then already defined what repeated times mean.
-  private void separateStretches() throws IOException {
-    if (conflict == Template.Conflict.FIRST && steps.decide(sort, changeLog, clock.writer())) {
+  private void separateClockResets() throws IOException {
+    if (conflict == Template.Conflict.FIRST
+        && clockSteps.detectClockChanges(sort, changeLog, timeReader.writer())) {
       ExternalSort byTime = sort;
       sort = newSort();
-      byTime.finish(row -> sort.add(steps.withStretchNumber(row)));
+      byTime.finish(row -> sort.add(clockSteps.withStretchNumber(row)));
     }
   }
 
@@ -314,7 +316,7 @@ public final class TableAnalysis {
     try (var kept =
         new CleanedRowSink(
             layout,
-            clock.writer(),
+            timeReader.writer(),
             changeLog,
             output,
             algorithms(),
@@ -322,7 +324,7 @@ public final class TableAnalysis {
             cleaned)) {
       var duplicates =
           new Duplicates(
-              layout, clock.writer(), changeLog, conflict == Template.Conflict.FAIL, kept);
+              layout, timeReader.writer(), changeLog, conflict == Template.Conflict.FAIL, kept);
       if (samplesShareTimestamps() && timing.clock().basis() == RowClock.Basis.TIMES) {
         var rounded =
             new RoundedTimes(
@@ -335,18 +337,18 @@ public final class TableAnalysis {
         sort.finish(duplicates);
       }
       kept.finish();
-      return kept.damaged();
+      return kept.rowsWithNonNumbers();
     }
   }
 
   private List<Algorithm> algorithms() throws IOException {
     Fields fields = layout.fields();
-    TimeWriter times = clock.writer();
+    TimeWriter times = timeReader.writer();
     if (times.hasCalendar()) {
       findings.start(times.write(earliest));
     }
     Predicate<Field> wave = field -> field.use() == Field.Use.LEAD || field.use() == Field.Use.WAVE;
-    boolean waves = fields.where(wave).length > 0;
+    boolean waves = fields.indexesWhere(wave).length > 0;
     var timeline =
         new Timeline(
             times.hasCalendar()
@@ -363,7 +365,7 @@ public final class TableAnalysis {
           new WaveTable(
               layout,
               timing.sampling().refined(evenSteps, evenMicros),
-              timeline::at,
+              timeline::formatSeconds,
               output,
               findings));
     }
@@ -376,19 +378,21 @@ public final class TableAnalysis {
     } else if (layout.hasBeatTimes()) {
       algorithms.add(new BeatTimes(layout.template(), timeline, output, findings));
     }
-    List<Integer> signs =
-        IntStream.of(fields.where(wave.negate().and(field -> field.column().numeric())))
+    List<Integer> vitalSignFields =
+        IntStream.of(fields.indexesWhere(wave.negate().and(field -> field.column().numeric())))
             .boxed()
             .toList();
-    if (!signs.isEmpty()) {
+    if (!vitalSignFields.isEmpty()) {
       var columns =
           new VitalSigns.Columns(
-              fields.all().stream().map(Field::column).toList(), signs, layout.header().wide());
+              fields.all().stream().map(Field::column).toList(),
+              vitalSignFields,
+              layout.header().isWide());
       algorithms.add(new VitalSigns(file, columns, layout.template(), timeline, output, findings));
     }
     double hertz = timing.sampling().perSecond();
     if (hertz >= ArterialWave.MIN_HERTZ && !severalPersons) {
-      for (int field : fields.where(PressureColumn::isArterialPressure)) {
+      for (int field : fields.indexesWhere(PressureColumn::isArterialPressure)) {
         algorithms.add(
             new PressureColumn(
                 field,
@@ -396,7 +400,7 @@ public final class TableAnalysis {
                 new ArterialWave(
                     fields.column(field).name(),
                     hertz,
-                    timeline::at,
+                    timeline::formatSeconds,
                     layout.template(),
                     output,
                     findings)));

@@ -45,7 +45,7 @@ final class WaveTable implements Algorithm {
   private final double[] leads;
   private @Nullable Observation last;
   private long samples;
-  private long rowsOfLastTime;
+  private long rowsAtLastTimestamp;
   private long stepMicros;
 
   /// Prepares a counter and a chart for each waveform column, and the ECG analysis if there are
@@ -60,11 +60,11 @@ final class WaveTable implements Algorithm {
       Findings findings)
       throws IOException {
     Fields fields = layout.fields();
-    int[] leadFields = fields.where(field -> field.use() == Field.Use.LEAD);
+    int[] leadFields = fields.indexesWhere(field -> field.use() == Field.Use.LEAD);
     List<Integer> waves =
         IntStream.concat(
                 IntStream.of(leadFields),
-                IntStream.of(fields.where(field -> field.use() == Field.Use.WAVE)))
+                IntStream.of(fields.indexesWhere(field -> field.use() == Field.Use.WAVE)))
             .boxed()
             .toList();
     this.file = layout.table().file();
@@ -108,10 +108,10 @@ final class WaveTable implements Algorithm {
       }
       if (observation.micros() != last.micros()) {
         fillGap(observation.micros() - last.micros());
-        rowsOfLastTime = 0;
+        rowsAtLastTimestamp = 0;
       }
     }
-    rowsOfLastTime++;
+    rowsAtLastTimestamp++;
     last = observation;
     Arrays.fill(values, Double.NaN);
     Cells cells = observation.cells();
@@ -137,11 +137,11 @@ final class WaveTable implements Algorithm {
   }
 
   private void fillGap(long micros) throws IOException {
-    if (!sampling.isGap(micros, stepMicros, rowsOfLastTime)) {
+    if (!sampling.isGap(micros, stepMicros, rowsAtLastTimestamp)) {
       stepMicros = micros > 0 ? micros : stepMicros;
       return;
     }
-    double missingSamples = Math.rint(sampling.samples(micros)) - rowsOfLastTime;
+    double missingSamples = Math.rint(sampling.samplesIn(micros)) - rowsAtLastTimestamp;
     if (micros < MIN_GAP_MICROS || missingSamples < 1) {
       return;
     }
@@ -157,7 +157,7 @@ final class WaveTable implements Algorithm {
   public void finish() throws IOException {
     for (int i = 0; i < charts.size(); i++) {
       charts.get(i).finish();
-      findings.chart(
+      findings.addChart(
           charts.get(i).describe(columns.get(i).name(), columns.get(i).unit().orElse("")));
     }
     if (ecg != null) {

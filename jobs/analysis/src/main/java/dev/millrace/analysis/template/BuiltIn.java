@@ -23,8 +23,8 @@ public final class BuiltIn {
           STANDARD,
           withFixedAlgorithm("vitals"),
           withFixedAlgorithm("ecg"),
-          of(Template.Setting.SLEEP, 100, 24),
-          of(Template.Setting.DAILY_LIFE, 140, 40));
+          forSetting(Template.Setting.SLEEP, 100, 24),
+          forSetting(Template.Setting.DAILY_LIFE, 140, 40));
 
   /// All built-in templates. `docs/analysis-cohort.md` gives the sources of the limits for
   /// children.
@@ -45,7 +45,7 @@ public final class BuiltIn {
 
   private BuiltIn() {}
 
-  public static Optional<Template> named(String name) {
+  public static Optional<Template> findByName(String name) {
     return ALL.stream().filter(template -> template.name().equals(name)).findFirst();
   }
 
@@ -56,10 +56,10 @@ public final class BuiltIn {
     return List.of("standard", "vitals", "ecg").contains(name);
   }
 
-  /// Returns the template for a job argument written by [TemplateJson#argument], which is either a
-  /// built-in name or JSON. Fails with `INVALID_ARGUMENT` if it is neither.
+  /// Returns the template for a job argument written by [TemplateJson#toJobArgument], which is
+  /// either a built-in name or JSON. Fails with `INVALID_ARGUMENT` if it is neither.
   public static Template fromNameOrJson(String nameOrJson) {
-    return named(nameOrJson).orElseGet(() -> TemplateJson.parse(nameOrJson));
+    return findByName(nameOrJson).orElseGet(() -> TemplateJson.parse(nameOrJson));
   }
 
   /// Returns the heading of a column in a result. It includes the unit if a reader would otherwise
@@ -68,22 +68,23 @@ public final class BuiltIn {
     if (!column.numeric() && column.news2().isPresent()) {
       return column.name();
     }
-    Optional<String> usual = STANDARD.column(column.name()).flatMap(Column::unit);
+    Optional<String> standardUnit = STANDARD.column(column.name()).flatMap(Column::unit);
     return column.name()
         + column
             .unit()
-            .filter(unit -> !usual.equals(Optional.of(unit)))
+            .filter(unit -> !standardUnit.equals(Optional.of(unit)))
             .map(unit -> " [" + unit + "]")
             .filter(unit -> !column.name().endsWith(unit))
             .orElse("");
   }
 
   private static Template withFixedAlgorithm(String algorithm) {
-    return STANDARD.answer("name", algorithm).answer("algorithm.name", algorithm);
+    return STANDARD.withAnswer("name", algorithm).withAnswer("algorithm.name", algorithm);
   }
 
   /// Returns the standard template with limits adjusted for people who are asleep or active.
-  private static Template of(Template.Setting setting, double highPulse, double highRespiration) {
+  private static Template forSetting(
+      Template.Setting setting, double highPulse, double highRespiration) {
     List<Column> columns =
         STANDARD.columns().stream()
             .map(column ->
@@ -95,8 +96,8 @@ public final class BuiltIn {
             .toList();
     return STANDARD
         .withColumns(columns)
-        .answer("name", setting.template())
-        .answer("algorithm.setting", setting.name());
+        .withAnswer("name", setting.template())
+        .withAnswer("algorithm.setting", setting.name());
   }
 
   private static Template extended() {
@@ -104,7 +105,7 @@ public final class BuiltIn {
         .withColumns(
             Stream.concat(STANDARD.columns().stream(), OptionalSigns.LIMITS.columns().stream())
                 .toList())
-        .answer("name", "extended");
+        .withAnswer("name", "extended");
   }
 
   /// Returns the standard template with the limits for one age group of children. Mean blood
@@ -126,7 +127,10 @@ public final class BuiltIn {
                   default -> column;
                 })
             .toList();
-    return STANDARD.withColumns(columns).answer("name", name).answer("algorithm.news2", "false");
+    return STANDARD
+        .withColumns(columns)
+        .withAnswer("name", name)
+        .withAnswer("algorithm.news2", "false");
   }
 
   static String resource(String name) {

@@ -80,7 +80,7 @@ public record Column(
 
   /// Normalizes a name for comparison, by keeping only its letters and digits and converting them
   /// to lower case.
-  public static String fold(String name) {
+  public static String normalizeName(String name) {
     StringBuilder folded = new StringBuilder();
     Normalizer.normalize(name, Normalizer.Form.NFKC)
         .toLowerCase(Locale.ROOT)
@@ -93,7 +93,8 @@ public record Column(
   /// Returns these rules under another name and unit.
   ///
   /// @param convert turns a limit into the other unit
-  public Column as(String otherName, Optional<String> otherUnit, UnaryOperator<Double> convert) {
+  public Column withNameAndUnit(
+      String otherName, Optional<String> otherUnit, UnaryOperator<Double> convert) {
     return new Column(
         otherName,
         aliases,
@@ -110,7 +111,7 @@ public record Column(
         news2);
   }
 
-  public Column with(List<String> otherAliases, Optional<Type> otherType) {
+  public Column withAliasesAndType(List<String> otherAliases, Optional<Type> otherType) {
     return new Column(
         name,
         otherAliases,
@@ -176,14 +177,14 @@ public record Column(
 
   /// Returns this column with one more name that it has in files.
   public Column withAlias(String alias) {
-    return with(Stream.concat(aliases.stream(), Stream.of(alias)).toList(), type);
+    return withAliasesAndType(Stream.concat(aliases.stream(), Stream.of(alias)).toList(), type);
   }
 
   public boolean numeric() {
     return type.orElse(Type.NUMBER) == Type.NUMBER;
   }
 
-  public boolean inRange(double value) {
+  public boolean isPossibleValue(double value) {
     return (min.isEmpty() || value >= min.get()) && (max.isEmpty() || value <= max.get());
   }
 }

@@ -94,22 +94,22 @@ public record NameWords(Set<Term> terms, boolean understood) {
     text =
         ONE_LETTER_PART
             .matcher(text)
-            .replaceAll(match -> match.group(1) + PARTS.get(Column.fold(match.group(2))));
+            .replaceAll(match -> match.group(1) + PARTS.get(Column.normalizeName(match.group(2))));
     text = text.replaceAll("(?i)fi02", "fio2");
     text =
         text.replaceFirst(
             "(?i)^(?:beat[ _-]?to[ _-]?beat|b2b)(?=[ _(\\[-]*(?:m?s[)\\]]?)?$)", "bbi ");
     Set<Term> terms = EnumSet.noneOf(Term.class);
-    boolean understood = true;
+    boolean allRecognized = true;
     for (Matcher word = WORD.matcher(text); word.find(); ) {
       if (!segment(word.group(), terms)) {
         for (String part : CAMEL_CASE_BOUNDARY.split(word.group(), -1)) {
-          understood &= segment(part, terms);
+          allRecognized &= segment(part, terms);
         }
       }
     }
     terms.remove(Term.NEUTRAL);
-    return new NameWords(terms, understood).inContext();
+    return new NameWords(terms, allRecognized).inContext();
   }
 
   /// Resolves the words whose meaning depends on the others. For example, an `INSPIRED` word
@@ -162,23 +162,24 @@ public record NameWords(Set<Term> terms, boolean understood) {
   }
 
   /// Returns the standard template's name for the vital sign that these words describe, if any.
-  public Optional<String> sign() {
+  public Optional<String> vitalSign() {
     if (has(Term.OTHER, Term.TIME, Term.DATE, Term.INTERVAL, Term.BEAT_INTERVAL)
         || (has(Term.BREATH) && has(Term.PRESSURE, Term.SUPPLY))) {
       return Optional.empty();
     }
-    return pressureSign().or(this::rateSign).or(this::otherSign);
+    return bloodPressureName().or(this::rateName).or(this::otherVitalSignName);
   }
 
-  private Optional<String> pressureSign() {
+  private Optional<String> bloodPressureName() {
     if (has(Term.SYSTOLIC, Term.DIASTOLIC)) {
       return Optional.of(pressurePrefix() + (has(Term.SYSTOLIC) ? "Sys" : "Dias"));
     }
     return when(
-        has(Term.MEAN_PRESSURE) || (has(Term.MEAN) && namesPressure()), pressurePrefix() + "Mean");
+        has(Term.MEAN_PRESSURE) || (has(Term.MEAN) && mentionsBloodPressure()),
+        pressurePrefix() + "Mean");
   }
 
-  private Optional<String> rateSign() {
+  private Optional<String> rateName() {
     boolean oximetry = has(Term.OXIMETRY) && !has(Term.RATE, Term.BPM);
     return when(has(Term.BREATH) || (has(Term.RR) && !has(Term.HEART_RATE)), "RESP")
         .or(() ->
@@ -191,7 +192,7 @@ public record NameWords(Set<Term> terms, boolean understood) {
                 "HR"));
   }
 
-  private Optional<String> otherSign() {
+  private Optional<String> otherVitalSignName() {
     return when(
             has(Term.SATURATION, Term.OXIMETRY)
                 || (has(Term.OXYGEN) && has(Term.LEVEL, Term.BLOOD) && !has(Term.PRESSURE)),
@@ -205,7 +206,7 @@ public record NameWords(Set<Term> terms, boolean understood) {
     return condition ? Optional.of(sign) : Optional.empty();
   }
 
-  public boolean namesPressure() {
+  public boolean mentionsBloodPressure() {
     return has(Term.BLOOD_PRESSURE, Term.CUFF, Term.ARTERIAL)
         || (has(Term.BLOOD) && has(Term.PRESSURE));
   }
@@ -216,7 +217,7 @@ public record NameWords(Set<Term> terms, boolean understood) {
   }
 
   /// Whether the name may refer to RR intervals.
-  public boolean namesIntervals() {
+  public boolean mayMeanRrIntervals() {
     return !has(Term.BREATH, Term.MEAN, Term.OTHER)
         && (has(Term.RR, Term.BEAT_INTERVAL)
             || (has(Term.INTERVAL) && !has(Term.PULSE, Term.TIME)));

@@ -30,16 +30,16 @@ public final class OptionalSigns {
 
   /// Returns the rules to add to a template when the user maps a column to one of these signs, with
   /// `--answer columns.NAME=SIGN`.
-  static Optional<Column> named(String sign) {
-    return sign.equals(Template.BEATS) || sign.equalsIgnoreCase(INTERVALS)
+  static Optional<Column> findByName(String vitalSign) {
+    return vitalSign.equals(Template.BEATS) || vitalSign.equalsIgnoreCase(INTERVALS)
         ? Optional.of(Column.plain(INTERVALS, Optional.empty(), Column.Type.NUMBER))
-        : LIMITS.findByNameOrAlias(sign);
+        : LIMITS.findByNameOrAlias(vitalSign);
   }
 
   /// Returns a vital sign's rules with the limits converted to the file's unit, or empty if the
   /// file doesn't use one of the known alternative units.
   ///
-  /// @param unit the file's unit, as [Units#known] spells it
+  /// @param unit the file's unit, as [Units#canonical] spells it
   /// @param mostlyBetween tests whether most of the file's values are in a range
   public static Optional<Column> inOtherUnit(
       Column sign, Optional<String> unit, BiPredicate<Double, Double> mostlyBetween) {
@@ -47,11 +47,11 @@ public final class OptionalSigns {
         .filter(
             other -> other.sign.equals(sign.name()) && sign.unit().equals(Optional.of(other.usual)))
         .filter(other ->
-            unit.map(Units.key(other.unit)::equals)
+            unit.map(Units.comparisonKey(other.unit)::equals)
                 .orElseGet(() -> mostlyBetween.test(0.0, other.assumedUnder)))
         .findFirst()
         .map(other ->
-            sign.as(
+            sign.withNameAndUnit(
                 sign.name(),
                 Optional.of(other.unit),
                 limit -> Math.rint(10 * limit / other.size) / 10));

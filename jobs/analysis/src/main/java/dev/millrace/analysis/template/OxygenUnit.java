@@ -41,12 +41,12 @@ public enum OxygenUnit {
 
   /// The unit that a column states, or else the one that its name implies.
   public static OxygenUnit of(String name, Optional<String> unit) {
-    OxygenUnit stated = unit.map(OxygenUnit::named).orElse(UNKNOWN);
-    return stated == UNKNOWN ? named(name) : stated;
+    OxygenUnit stated = unit.map(OxygenUnit::mentionedIn).orElse(UNKNOWN);
+    return stated == UNKNOWN ? mentionedIn(name) : stated;
   }
 
-  private static OxygenUnit named(String text) {
-    String folded = Column.fold(text.replace("%", "percent"));
+  private static OxygenUnit mentionedIn(String text) {
+    String folded = Column.normalizeName(text.replace("%", "percent"));
     OxygenUnit first =
         Stream.of(values())
             .filter(unit -> unit.words.matcher(folded).find())

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /// @param number the number as written, with either a decimal point or a decimal comma
 /// @param unit the unit as written, or an empty string
 public record Quantity(String number, String unit) {
-  private static final Pattern MARKED =
+  private static final Pattern FLAGGED =
       Pattern.compile(
           "[*!?~↑↓]{0,3} ?([\\d.,]{1,20}) ?(?:[*!?^↑↓]{1,3}|\\(?(?:HH?|LL?|[*!]|[Hh]igh|[Ll]ow)\\)?)?");
   private static final Pattern WITH_UNIT = Pattern.compile("([-+]?[\\d.,]{1,20}) ?(\\D.{0,20})");
@@ -34,8 +34,8 @@ public record Quantity(String number, String unit) {
   }
 
   /// Parses a cell whose number is flagged as abnormal or doubtful, such as `78*` or `39.8 (H)`.
-  public static Optional<Quantity> marked(String cell) {
-    Matcher match = MARKED.matcher(cell);
+  public static Optional<Quantity> parseFlagged(String cell) {
+    Matcher match = FLAGGED.matcher(cell);
     return match.matches() && Numbers.isNumber(match.group(1))
         ? Optional.of(new Quantity(match.group(1), ""))
         : Optional.empty();
@@ -49,7 +49,7 @@ public record Quantity(String number, String unit) {
     return cell.indexOf(':') < 0
             && match.matches()
             && Numbers.isNumber(match.group(1))
-            && Units.known(match.group(2)).isPresent()
+            && Units.canonical(match.group(2)).isPresent()
         ? Optional.of(new Quantity(match.group(1), match.group(2)))
         : Optional.empty();
   }

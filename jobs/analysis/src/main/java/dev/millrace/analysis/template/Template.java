@@ -126,20 +126,20 @@ public record Template(
         .or(() ->
             Optional.of(NameWords.of(nameInFile))
                 .filter(NameWords::understood)
-                .flatMap(NameWords::sign)
+                .flatMap(NameWords::vitalSign)
                 .flatMap(this::findByNameOrAlias));
   }
 
   /// The column that has this name or alias.
   public Optional<Column> findByNameOrAlias(String nameInFile) {
-    String folded = Column.fold(nameInFile);
+    String folded = Column.normalizeName(nameInFile);
     return columns.stream()
-        .filter(column -> Column.fold(column.name()).equals(folded))
+        .filter(column -> Column.normalizeName(column.name()).equals(folded))
         .findFirst()
         .or(() ->
             columns.stream()
-                .filter(
-                    column -> column.aliases().stream().map(Column::fold).anyMatch(folded::equals))
+                .filter(column ->
+                    column.aliases().stream().map(Column::normalizeName).anyMatch(folded::equals))
                 .findFirst());
   }
 
@@ -148,26 +148,27 @@ public record Template(
   ///
   /// @param setting the setting's path, such as `clock.format`
   /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT
-  public Template answer(String setting, String value) {
-    return TemplateJson.with(this, setting, value);
+  public Template withAnswer(String setting, String value) {
+    return TemplateJson.withSetting(this, setting, value);
   }
 
   /// Returns this template with a setting that holds only for some files.
   ///
   /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT
-  public Template answer(FileAnswer answer) {
-    var _ = withFiles(List.of()).answer(answer.setting(), answer.value());
+  public Template withAnswer(FileAnswer answer) {
+    var _ = withFiles(List.of()).withAnswer(answer.setting(), answer.value());
     return withFiles(Stream.concat(files.orElse(List.of()).stream(), Stream.of(answer)).toList());
   }
 
   /// Returns the template for one file, with that file's settings applied and all per-file settings
   /// removed.
   public Template forFile(String path) {
-    Template own = withFiles(List.of());
+    Template result = withFiles(List.of());
     for (FileAnswer answer : files.orElse(List.of())) {
-      own = answer.appliesTo(path) ? own.answer(answer.setting(), answer.value()) : own;
+      result =
+          answer.appliesTo(path) ? result.withAnswer(answer.setting(), answer.value()) : result;
     }
-    return own;
+    return result;
   }
 
   Template withColumns(List<Column> others) {

@@ -58,11 +58,11 @@ public final class TemplateJson {
 
   /// Encodes a template as a job argument: its name if it is one of `BuiltIn.KNOWN_BY_NAME`, and
   /// otherwise its JSON.
-  public static String argument(Template template) {
+  public static String toJobArgument(Template template) {
     return BuiltIn.KNOWN_BY_NAME.contains(template) ? template.name() : compact(template);
   }
 
-  static Template with(Template template, String setting, String value) {
+  static Template withSetting(Template template, String setting, String value) {
     Map<String, Object> fields = RecordJson.fields(template);
     String[] path = setting.split("\\.", 2);
     Object written = setting.matches("person|missing|duplicates\\.key") ? List.of(value) : value;
@@ -84,30 +84,31 @@ public final class TemplateJson {
   /// Returns the template's columns, changed so that the file column `name` is read as the given
   /// vital sign. If `sign` is `none`, it is read as a plain number.
   private static List<Column> withMeaning(Template template, String name, String sign) {
-    String folded = Column.fold(name);
-    Optional<Column> found = template.findByNameOrAlias(sign).or(() -> OptionalSigns.named(sign));
-    Optional<String> meant =
+    String folded = Column.normalizeName(name);
+    Optional<Column> found =
+        template.findByNameOrAlias(sign).or(() -> OptionalSigns.findByName(sign));
+    Optional<String> targetColumnName =
         found.map(one -> template.findByNameOrAlias(one.name()).orElse(one).name());
     require(
-        meant.isPresent() || sign.equals(Template.NONE),
+        targetColumnName.isPresent() || sign.equals(Template.NONE),
         "columns." + name,
         "a column of the template, such as HR, or one of EtCO2, Glucose, beats and none");
     List<Column> columns = new ArrayList<>();
     Stream<Column> added =
         found.filter(one -> template.findByNameOrAlias(one.name()).isEmpty()).stream();
     for (Column column : Stream.concat(template.columns().stream(), added).toList()) {
-      if (meant.equals(Optional.of(column.name()))) {
+      if (targetColumnName.equals(Optional.of(column.name()))) {
         columns.add(column.withAlias(name));
-      } else if (!Column.fold(column.name()).equals(folded)) {
+      } else if (!Column.normalizeName(column.name()).equals(folded)) {
         columns.add(
-            column.with(
+            column.withAliasesAndType(
                 column.aliases().stream()
-                    .filter(alias -> !Column.fold(alias).equals(folded))
+                    .filter(alias -> !Column.normalizeName(alias).equals(folded))
                     .toList(),
                 column.type()));
       }
     }
-    if (meant.isEmpty()) {
+    if (targetColumnName.isEmpty()) {
       columns.add(Column.plain(name, Optional.empty(), Column.Type.NUMBER));
     }
     return columns;
@@ -147,12 +148,12 @@ public final class TemplateJson {
           !answer.setting().matches("algorithm\\.(?:script|environment)"),
           "files",
           "the script and its environment for all files");
-      var _ = template.withFiles(List.of()).answer(answer);
+      var _ = template.withFiles(List.of()).withAnswer(answer);
     }
     Set<String> names = new HashSet<>();
     for (Column column : template.columns()) {
       String field = "columns." + column.name();
-      require(names.add(Column.fold(column.name())), field, "each name once");
+      require(names.add(Column.normalizeName(column.name())), field, "each name once");
       require(ascending(column.min(), column.max()), field, "a min that is not above max");
       require(ascending(column.low(), column.high()), field, "a low that is not above high");
     }

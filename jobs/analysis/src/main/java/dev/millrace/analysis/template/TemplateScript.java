@@ -30,11 +30,11 @@ public record TemplateScript(ObjectRef file, Optional<ObjectRef> environment) {
     }
     return script.map(name ->
         new TemplateScript(
-            stored("algorithm.script", name),
-            environment.map(it -> stored("algorithm.environment", it))));
+            parseStoredFile("algorithm.script", name),
+            environment.map(it -> parseStoredFile("algorithm.environment", it))));
   }
 
-  private static ObjectRef stored(String field, String name) {
+  private static ObjectRef parseStoredFile(String field, String name) {
     String[] parts = name.replaceFirst("^mr://", "").split("/", 2);
     if (parts.length < 2 || parts[1].isEmpty() || name.endsWith("/")) {
       throw TemplateJson.invalid(field, "not the name of a stored file", "write mr://BUCKET/KEY");

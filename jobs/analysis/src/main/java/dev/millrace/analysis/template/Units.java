@@ -67,7 +67,7 @@ public final class Units {
   }
 
   /// Returns the canonical, lower-case spelling of a well-known unit, or empty for any other text.
-  public static Optional<String> known(String written) {
+  public static Optional<String> canonical(String written) {
     if (written.isEmpty() || written.length() > 40) {
       return Optional.empty();
     }
@@ -92,14 +92,14 @@ public final class Units {
 
   /// Returns a key for comparing units, which is equal for all spellings of a unit, even one that
   /// is not well known.
-  public static String key(String written) {
-    return known(written).orElseGet(() -> Column.fold(written));
+  public static String comparisonKey(String written) {
+    return canonical(written).orElseGet(() -> Column.normalizeName(written));
   }
 
   /// Returns the format of times that are counted in the given unit, such as `ms`, or empty if it
   /// is not a unit of time.
   public static Optional<TimeFormat> ofTime(String written) {
-    return known(AROUND_TIME_UNIT.matcher(written).replaceAll("")).map(OF_TIME::get);
+    return canonical(AROUND_TIME_UNIT.matcher(written).replaceAll("")).map(OF_TIME::get);
   }
 
   /// Returns the length in seconds of a unit such as `s/256`, which is a fraction of a second that

@@ -48,7 +48,7 @@ public final class ArterialWave {
           template
               .findByNameOrAlias("ABP" + part)
               .orElseGet(() -> Column.plain(part, Optional.empty(), Column.Type.NUMBER))
-              .as(signName(name, part), Optional.of("mmHg"), limit -> limit);
+              .withNameAndUnit(derivedChannelName(name, part), Optional.of("mmHg"), limit -> limit);
       var sign = new DerivedSign(column, template, timeFormatter);
       var chart = new ChartWriter(output, findings.chartFile());
       sign.drawOn(chart);
@@ -57,17 +57,17 @@ public final class ArterialWave {
   }
 
   /// Whether a wave with this name and unit is an arterial pressure in mmHg.
-  public static boolean isNamed(String name, String unit) {
+  public static boolean isArterialPressure(String name, String unit) {
     NameWords words = NameWords.of(name);
-    return words.namesPressure()
-        && words.sign().isEmpty()
+    return words.mentionsBloodPressure()
+        && words.vitalSign().isEmpty()
         && !NameWords.of(name.replaceAll("(?i)wave(?:form)?|raw", ""))
             .has(NameWords.Term.OTHER, NameWords.Term.CUFF)
-        && (unit.isEmpty() ? words.understood() : Units.key(unit).equals("mmhg"));
+        && (unit.isEmpty() ? words.understood() : Units.comparisonKey(unit).equals("mmhg"));
   }
 
   /// The name of one pressure of a wave, such as `ABP wave Sys`.
-  public static String signName(String wave, String part) {
+  public static String derivedChannelName(String wave, String part) {
     return wave + " wave " + part;
   }
 
@@ -99,7 +99,7 @@ public final class ArterialWave {
       Column column = part.column;
       findings.derived(column.name(), part.sign.finish(windowStartSeconds));
       Report.Chart drawn = part.chart.describe(column.name(), "mmHg");
-      findings.chart(
+      findings.addChart(
           new Report.Chart(
               drawn.file(),
               findings.personNames().stream().findFirst().orElse(""),

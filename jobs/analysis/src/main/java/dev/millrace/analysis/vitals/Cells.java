@@ -98,7 +98,7 @@ public final class Cells {
     return STATES[(int) slots[2 * index] & ((1 << STATE_BITS) - 1)];
   }
 
-  public void change(int index, State state) {
+  public void setState(int index, State state) {
     slots[2 * index] = ((long) field(index) << STATE_BITS) | state.code;
   }
 
@@ -141,10 +141,10 @@ public final class Cells {
       case VALUE, INFERRED -> counter.add(number(index));
       case FLAGGED -> {
         counter.add(number(index));
-        counter.flagged();
+        counter.countFlagged();
       }
-      case MISSING, TEXT -> counter.missing(1);
-      case NO_SIGNAL, IMPOSSIBLE, NOT_A_NUMBER, OFF_SCALE -> counter.dropped();
+      case MISSING, TEXT -> counter.countMissing(1);
+      case NO_SIGNAL, IMPOSSIBLE, NOT_A_NUMBER, OFF_SCALE -> counter.countDropped();
     }
   }
 

@@ -50,6 +50,7 @@ public final class ChartedTexts {
   private static final Pattern DENIED_AFTER =
       Pattern.compile(
           "(?i)[:=] ?(?:none|no|nil|0) *(?:$|[,;])| (?:alarm )?(?:limit|delay|set to)\\b");
+
   private static final int SHOWN_CHARS = 40;
 
   private final List<Column> columns;
@@ -79,16 +80,16 @@ public final class ChartedTexts {
   }
 
   private static boolean hasNotes(Column column) {
-    return column.news2().isEmpty() && NOTES.matcher(Column.fold(column.name())).matches();
+    return column.news2().isEmpty() && NOTES.matcher(Column.normalizeName(column.name())).matches();
   }
 
   /// Whether a text mentions asystole, a ventricular arrhythmia or apnoea without negating it.
-  public static boolean namesAlarm(String text) {
+  public static boolean mentionsAlarm(String text) {
     return firstAffirmed(CRITICAL, text).isPresent();
   }
 
   /// Whether the text of an alarm mentions a cardiac arrest without negating it.
-  public static boolean namesArrest(String alarm) {
+  public static boolean mentionsArrest(String alarm) {
     return firstAffirmed(ARREST, alarm).isPresent();
   }
 
@@ -97,7 +98,7 @@ public final class ChartedTexts {
   /// the excerpt starts at that mention.
   static String excerpt(String alarm) {
     String beginning = Text.printable(alarm, SHOWN_CHARS);
-    if (namesArrest(beginning)) {
+    if (mentionsArrest(beginning)) {
       return beginning;
     }
     return firstAffirmed(ARREST, alarm)
@@ -126,12 +127,13 @@ public final class ChartedTexts {
         && !cells.text(index).isEmpty()
         && !cells.text(index).equals(lastCheckedText[field])) {
       fieldsWithText.set(field);
-      if (namesAlarm(cells.text(index))) {
+      if (mentionsAlarm(cells.text(index))) {
         fieldsWithAlarm.set(field);
         alarm =
             Optional.of(
                 alarm
-                    .filter(first -> namesArrest(first.text()) || !namesArrest(cells.text(index)))
+                    .filter(
+                        first -> mentionsArrest(first.text()) || !mentionsArrest(cells.text(index)))
                     .map(first -> new Report.Quote(first.text(), first.cells() + 1, first.first()))
                     .orElseGet(() ->
                         new Report.Quote(
@@ -156,12 +158,12 @@ public final class ChartedTexts {
     return new Report.Quote(Text.printable(text, SHOWN_CHARS), 1, timeline.point(value, micros));
   }
 
-  boolean isSupply(int field) {
+  boolean isOxygenSupply(int field) {
     return oxygenFields.get(field);
   }
 
   /// The numeric columns that state how much oxygen is given.
-  List<String> supplies() {
+  List<String> oxygenSupplyColumns() {
     return oxygenFields.stream()
         .mapToObj(columns::get)
         .filter(Column::numeric)
@@ -170,7 +172,7 @@ public final class ChartedTexts {
   }
 
   /// The columns of notes that have some text, but no critical alarm.
-  List<String> notes() {
+  List<String> noteColumnsWithoutAlarm() {
     return fieldsWithText.stream()
         .filter(field -> !fieldsWithAlarm.get(field))
         .mapToObj(field -> columns.get(field).name())
@@ -181,7 +183,7 @@ public final class ChartedTexts {
     return alarm;
   }
 
-  Optional<Report.Quote> oxygen() {
+  Optional<Report.Quote> highestOxygenFlow() {
     return oxygen.highestFlow();
   }
 

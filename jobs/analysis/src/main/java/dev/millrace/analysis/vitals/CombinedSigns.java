@@ -17,7 +17,7 @@ final class CombinedSigns {
 
   /// How long a value keeps counting toward the score: 15 minutes, the same as a round of
   /// observations in `News2Table`.
-  private static final long FRESH_MICROS = 900 * SECOND;
+  private static final long MAX_VALUE_AGE_MICROS = 900 * SECOND;
 
   /// The highest value in the lookup tables, in tenths. No parameter has a band that begins above
   /// it.
@@ -43,8 +43,8 @@ final class CombinedSigns {
 
   private final int[] points;
   private final long[] valueMicros;
-  private final long[] heldMicros = new long[TRIGGERS.size()];
-  private final long[] fromMicros = new long[TRIGGERS.size()];
+  private final long[] triggerDurationMicros = new long[TRIGGERS.size()];
+  private final long[] triggerStartMicros = new long[TRIGGERS.size()];
 
   /// The sum of `points`. It is an upper bound for the score, which ignores old values and counts
   /// only the worst column of each parameter.
@@ -79,7 +79,9 @@ final class CombinedSigns {
     if (!tables.news2() || column.news2().isEmpty() || !column.hasLimits()) {
       return new byte[0];
     }
-    boolean lenient = Threshold.isLenient(column, -1) || Threshold.isLenient(column, 1);
+    boolean lenient =
+        Threshold.hasWiderLimitThanStandard(column, -1)
+            || Threshold.hasWiderLimitThanStandard(column, 1);
     boolean fahrenheit = News2.isFahrenheit(column);
     byte[] bands = new byte[MAX_TENTHS + 1];
     for (int tenths = 0; tenths <= MAX_TENTHS; tenths++) {
@@ -101,7 +103,7 @@ final class CombinedSigns {
   /// then, but for at most three times the previous step, so that a gap doesn't count.
   void advanceTo(long micros) {
     long step = moments++ == 0 ? 0 : Math.max(0, micros - lastMicros);
-    if (total >= TRIGGERS.getFirst().points || heldMicros[0] > 0) {
+    if (total >= TRIGGERS.getFirst().points || triggerDurationMicros[0] > 0) {
       extendTriggerDurations(stepMicros > 0 && step > 3 * stepMicros ? 3 * stepMicros : step);
     }
     stepMicros = step > 0 ? step : stepMicros;
@@ -112,9 +114,9 @@ final class CombinedSigns {
   void add(int field, double value) {
     byte[] pointsTable = bands[field];
     if (pointsTable.length > 0) {
-      int now = Double.isNaN(value) ? 0 : pointsOf(pointsTable, value);
-      total += now - points[field];
-      points[field] = now;
+      int newPoints = Double.isNaN(value) ? 0 : pointsOf(pointsTable, value);
+      total += newPoints - points[field];
+      points[field] = newPoints;
       valueMicros[field] = lastMicros;
     }
   }
@@ -125,7 +127,7 @@ final class CombinedSigns {
 
   /// Returns the most points that any value in the slice would add to the field's current points.
   /// Only the extremes need to be checked.
-  int highestRise(int field, ColumnSlice slice) {
+  int maxPointsIncrease(int field, ColumnSlice slice) {
     byte[] pointsTable = bands[field];
     return pointsTable.length == 0
         ? 0
@@ -138,9 +140,10 @@ final class CombinedSigns {
   /// Adds a range of rows. If none of them can reach a trigger, only the last two need to be
   /// processed.
   ///
-  /// @param rise the sum of [#highestRise] over their columns
+  /// @param rise the sum of [#maxPointsIncrease] over their columns
   void addAll(EvenRows rows, int from, int to, int rise) {
-    boolean staysBelowTriggers = heldMicros[0] == 0 && total + rise < TRIGGERS.getFirst().points;
+    boolean staysBelowTriggers =
+        triggerDurationMicros[0] == 0 && total + rise < TRIGGERS.getFirst().points;
     for (int row = staysBelowTriggers ? Math.max(from, to - 2) : from; row < to; row++) {
       advanceTo(rows.micros(row));
       for (int i = 0; i < rows.width(); i++) {
@@ -149,20 +152,21 @@ final class CombinedSigns {
     }
   }
 
-  /// Whether the score has been at a trigger level for at least `EpisodeZeros.MIN_SEEN_MICROS`. If
-  /// so, a zero reading that is dropped as "no signal" must not cancel its field's points.
+  /// Whether the score has been at a trigger level for at least `EpisodeZeros.MIN_ABNORMAL_MICROS`.
+  /// If so, a zero reading that is dropped as "no signal" must not cancel its field's points.
   boolean isInEpisode() {
-    return heldMicros[0] >= EpisodeZeros.MIN_SEEN_MICROS;
+    return triggerDurationMicros[0] >= EpisodeZeros.MIN_ABNORMAL_MICROS;
   }
 
   private void extendTriggerDurations(long micros) {
     int score = score();
-    for (int i = 0; i < heldMicros.length; i++) {
-      fromMicros[i] = heldMicros[i] == 0 ? lastMicros : fromMicros[i];
-      heldMicros[i] = score >= TRIGGERS.get(i).points ? heldMicros[i] + micros : 0;
-      if (heldMicros[i] >= TRIGGERS.get(i).micros
-          && (i > worstTrigger || (i == worstTrigger && heldMicros[i] > worstMicros))) {
-        if (i != worstTrigger || fromMicros[i] != worstFromMicros) {
+    for (int i = 0; i < triggerDurationMicros.length; i++) {
+      triggerStartMicros[i] = triggerDurationMicros[i] == 0 ? lastMicros : triggerStartMicros[i];
+      triggerDurationMicros[i] =
+          score >= TRIGGERS.get(i).points ? triggerDurationMicros[i] + micros : 0;
+      if (triggerDurationMicros[i] >= TRIGGERS.get(i).micros
+          && (i > worstTrigger || (i == worstTrigger && triggerDurationMicros[i] > worstMicros))) {
+        if (i != worstTrigger || triggerStartMicros[i] != worstFromMicros) {
           worstSigns =
               IntStream.of(scoredFields)
                   .filter(field -> freshPoints(field) > 0)
@@ -171,8 +175,8 @@ final class CombinedSigns {
                   .toList();
         }
         worstTrigger = i;
-        worstFromMicros = fromMicros[i];
-        worstMicros = heldMicros[i];
+        worstFromMicros = triggerStartMicros[i];
+        worstMicros = triggerDurationMicros[i];
       }
     }
   }
@@ -196,7 +200,7 @@ final class CombinedSigns {
   }
 
   private int freshPoints(int field) {
-    return lastMicros - valueMicros[field] <= FRESH_MICROS ? points[field] : 0;
+    return lastMicros - valueMicros[field] <= MAX_VALUE_AGE_MICROS ? points[field] : 0;
   }
 
   /// Returns the worst period for the current person, and resets the state for the next.
@@ -213,7 +217,7 @@ final class CombinedSigns {
                     timeline.stretch(
                         worstFromMicros, worstFromMicros + worstMicros, lastMicros + 1)));
     Arrays.fill(points, 0);
-    Arrays.fill(heldMicros, 0);
+    Arrays.fill(triggerDurationMicros, 0);
     total = 0;
     moments = 0;
     stepMicros = 0;

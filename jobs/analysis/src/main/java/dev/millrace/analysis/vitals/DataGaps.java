@@ -12,7 +12,7 @@ import java.util.Optional;
 final class DataGaps {
   private static final long MINUTE = 60_000_000;
   private static final long LONG_GAP = 10 * MINUTE;
-  private static final long LONG_GAP_OF_CUFF = 60 * MINUTE;
+  private static final long LONG_GAP_IF_INTERMITTENT = 60 * MINUTE;
 
   /// The gap allowed in daily life, where a watch is taken off to be charged.
   private static final long LONG_GAP_OF_DAILY_LIFE = 240 * MINUTE;
@@ -25,9 +25,9 @@ final class DataGaps {
 
   /// The longest acceptable interval between values of a sign that was monitored continuously. It
   /// allows for a change to hourly measurements, one of which may be late.
-  private static final long SLOWEST_STEP = 90 * MINUTE;
+  private static final long MAX_MONITORED_INTERVAL = 90 * MINUTE;
 
-  private static final int MAX_WORDS = 5;
+  private static final int MAX_OFF_SCALE_TEXTS = 5;
 
   private record Span(long from, long to) {
     static final Span NONE = new Span(0, 0);
@@ -48,9 +48,9 @@ final class DataGaps {
   private final boolean hasLimits;
   private final boolean temperature;
   private final double allowedMicros;
-  private final Map<String, Report.Quote> words = new LinkedHashMap<>();
+  private final Map<String, Report.Quote> offScaleTexts = new LinkedHashMap<>();
   private Optional<Report.Quote> unreadable = Optional.empty();
-  private Optional<Report.Point> cutOff = Optional.empty();
+  private Optional<Report.Point> abnormalValueBeforeGap = Optional.empty();
   private Span longestGap = Span.NONE;
   private Span longestStep = Span.NONE;
   private int shortSteps;
@@ -70,15 +70,15 @@ final class DataGaps {
 
   /// Notes a cell such as `LO` or `ASYSTOLE`.
   void addOffScaleText(long micros, String text) {
-    if (words.size() < MAX_WORDS || words.containsKey(text)) {
-      words.put(text, counted(Optional.ofNullable(words.get(text)), micros, text));
+    if (offScaleTexts.size() < MAX_OFF_SCALE_TEXTS || offScaleTexts.containsKey(text)) {
+      offScaleTexts.put(text, counted(Optional.ofNullable(offScaleTexts.get(text)), micros, text));
     }
   }
 
   /// Records a cell that is not a number, if the vital sign has limits. In a continuously measured
   /// sign, a text without digits is taken for a monitor's message, such as `probe off`, and counts
   /// only as a gap.
-  void unreadable(long micros, String text) {
+  void addUnreadableCell(long micros, String text) {
     if (hasLimits && (intermittent || text.chars().anyMatch(Character::isDigit))) {
       unreadable = Optional.of(counted(unreadable, micros, text));
     }
@@ -92,7 +92,7 @@ final class DataGaps {
   }
 
   /// Notes the times of two consecutive values.
-  void step(long from, long to) {
+  void addInterval(long from, long to) {
     longestStep = longestStep.orLonger(from, to);
     if (to > from && shortSteps < MONITORED_STEPS) {
       shortSteps = to - from <= MONITORED_STEP ? shortSteps + 1 : 0;
@@ -101,11 +101,11 @@ final class DataGaps {
 
   /// Records the last value before a period without values. The value is reported if it would reach
   /// a `Threshold` by persisting through that period, of which at most five minutes count.
-  void lastValue(long micros, double value, long unseenMicros) {
-    if (cutOff.isEmpty()
+  void addValueBeforeGap(long micros, double value, long unseenMicros) {
+    if (abnormalValueBeforeGap.isEmpty()
         && Threshold.isReached(
             column, tables, value, Math.min(unseenMicros, MONITORED_STEP) / 1e6)) {
-      cutOff = Optional.of(timeline.point(value, micros));
+      abnormalValueBeforeGap = Optional.of(timeline.point(value, micros));
     }
   }
 
@@ -114,8 +114,9 @@ final class DataGaps {
   ///
   /// @param intervalMicros the usual interval between the sign's values
   /// @param dropped whether a value in the gap was dropped
-  void gap(long from, long to, long intervalMicros, boolean dropped) {
-    long minGapMicros = intermittent && intervalMicros > 2 * MINUTE ? LONG_GAP_OF_CUFF : LONG_GAP;
+  void addGap(long from, long to, long intervalMicros, boolean dropped) {
+    long minGapMicros =
+        intermittent && intervalMicros > 2 * MINUTE ? LONG_GAP_IF_INTERMITTENT : LONG_GAP;
     if (to - from >= minGapMicros && (dropped || to - from > 2.5 * intervalMicros)) {
       longestGap = longestGap.orLonger(from, to);
     }
@@ -127,19 +128,22 @@ final class DataGaps {
   /// @param detailed whether to include full lists. To limit its size, a report has them only for
   ///   its first vital signs
   Optional<Report.Lapses> finish(long lastMicros, boolean detailed) {
-    boolean slowed = shortSteps == MONITORED_STEPS && longestStep.length() > SLOWEST_STEP;
+    boolean slowed = shortSteps == MONITORED_STEPS && longestStep.length() > MAX_MONITORED_INTERVAL;
     Span longest = slowed && longestGap.length() == 0 ? longestStep : longestGap;
     Optional<Report.Stretch> stretch =
         hasLimits && !temperature && longest.length() > allowedMicros
             ? Optional.of(timeline.stretch(longest.from(), longest.to(), lastMicros))
             : Optional.empty();
-    return stretch.isEmpty() && unreadable.isEmpty() && words.isEmpty() && cutOff.isEmpty()
+    return stretch.isEmpty()
+            && unreadable.isEmpty()
+            && offScaleTexts.isEmpty()
+            && abnormalValueBeforeGap.isEmpty()
         ? Optional.empty()
         : Optional.of(
             new Report.Lapses(
                 stretch,
                 unreadable,
-                words.values().stream().limit(detailed ? MAX_WORDS : 1).toList(),
-                cutOff));
+                offScaleTexts.values().stream().limit(detailed ? MAX_OFF_SCALE_TEXTS : 1).toList(),
+                abnormalValueBeforeGap));
   }
 }

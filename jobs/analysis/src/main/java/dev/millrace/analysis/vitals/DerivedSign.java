@@ -20,7 +20,7 @@ public final class DerivedSign {
     this.column = column;
     this.series =
         new SignSeries(
-            SignTables.unwritten(
+            SignTables.discardingOutput(
                 column.name(),
                 template,
                 new Timeline(0, micros -> timeFormatter.apply(micros / 1e6))),
@@ -37,7 +37,8 @@ public final class DerivedSign {
   /// dropped.
   public void add(double seconds, double value) throws IOException {
     var cells = new Cells(1);
-    cells.add(0, column.inRange(value) ? Cells.State.VALUE : Cells.State.IMPOSSIBLE, value, "");
+    cells.add(
+        0, column.isPossibleValue(value) ? Cells.State.VALUE : Cells.State.IMPOSSIBLE, value, "");
     cells.countIn(0, series.counter());
     lastMicros = Math.round(seconds * 1e6);
     series.add(0, lastMicros, cells, 0);

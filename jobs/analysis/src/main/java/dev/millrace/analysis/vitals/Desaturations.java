@@ -41,10 +41,10 @@ final class Desaturations {
   private double turningLevel;
 
   // These are the extremes of the last 10 seconds, and when each was last seen.
-  private double floor;
-  private double ceiling;
-  private long floorSecond;
-  private long ceilingSecond;
+  private double recentMin;
+  private double recentMax;
+  private long recentMinSecond;
+  private long recentMaxSecond;
 
   private long seconds;
   private double sum;
@@ -62,7 +62,7 @@ final class Desaturations {
     }
 
     void add(double value, double mean) {
-      boolean underPeaks = ceiling <= lowestPeak - depth;
+      boolean underPeaks = recentMax <= lowestPeak - depth;
       long before = fallenSeconds;
       fallenSeconds =
           underPeaks
@@ -99,25 +99,25 @@ final class Desaturations {
   /// Updates the minimum and maximum of the last 10 seconds. It rescans those seconds only when one
   /// of the two has become too old.
   private void followExtremes(double value) {
-    if (seconds > 1 && seconds - Math.min(floorSecond, ceilingSecond) < MIN_SECONDS) {
+    if (seconds > 1 && seconds - Math.min(recentMinSecond, recentMaxSecond) < MIN_SECONDS) {
       widen(value, seconds);
       return;
     }
-    floor = value;
-    ceiling = value;
+    recentMin = value;
+    recentMax = value;
     for (long second = Math.max(0, seconds - MIN_SECONDS); second < seconds; second++) {
       widen(ring[(int) second & MASK], second + 1);
     }
   }
 
   private void widen(double value, long second) {
-    if (value <= floor) {
-      floor = value;
-      floorSecond = second;
+    if (value <= recentMin) {
+      recentMin = value;
+      recentMinSecond = second;
     }
-    if (value >= ceiling) {
-      ceiling = value;
-      ceilingSecond = second;
+    if (value >= recentMax) {
+      recentMax = value;
+      recentMaxSecond = second;
     }
   }
 
@@ -127,7 +127,8 @@ final class Desaturations {
     if (peaks[0] > 0 && seconds - peakSecond > BASELINE_SECONDS) {
       forgetPeaks();
     }
-    if ((falling ? floor - turningLevel : turningLevel - ceiling) >= SWING_POINTS - TOLERANCE) {
+    if ((falling ? recentMin - turningLevel : turningLevel - recentMax)
+        >= SWING_POINTS - TOLERANCE) {
       if (!falling) {
         System.arraycopy(peaks, 0, peaks, 1, peaks.length - 1);
         peaks[0] = turningLevel;
@@ -136,7 +137,7 @@ final class Desaturations {
       }
       falling = !falling;
     }
-    turningLevel = falling ? Math.min(turningLevel, ceiling) : Math.max(turningLevel, floor);
+    turningLevel = falling ? Math.min(turningLevel, recentMax) : Math.max(turningLevel, recentMin);
   }
 
   private void forgetPeaks() {

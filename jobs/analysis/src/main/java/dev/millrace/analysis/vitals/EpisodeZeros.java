@@ -15,7 +15,7 @@ import java.util.Optional;
 final class EpisodeZeros {
   /// Abnormal values must last this long to be extended through zeros, because a slipping sensor
   /// writes false values for a moment.
-  static final long MIN_SEEN_MICROS = 10_000_000;
+  static final long MIN_ABNORMAL_MICROS = 10_000_000;
 
   private final List<Threshold> thresholds;
   private final Timeline timeline;
@@ -24,8 +24,8 @@ final class EpisodeZeros {
   /// beyond that threshold.
   private final long[] addedMicros;
 
-  private long allMicros;
-  private long runMicros;
+  private long totalZeroMicros;
+  private long zeroMicrosInRun;
   private Optional<Report.Stretch> longestOfRun = Optional.empty();
   private Optional<Report.Stretch> worst = Optional.empty();
   private Severity severity = Severity.MILD;
@@ -37,7 +37,7 @@ final class EpisodeZeros {
   }
 
   void add(long fromMicros, long lengthMicros) {
-    runMicros += lengthMicros;
+    zeroMicrosInRun += lengthMicros;
     if (lengthMicros / 1e6 > seconds(longestOfRun)) {
       longestOfRun =
           Optional.of(timeline.stretch(fromMicros, fromMicros + lengthMicros, Long.MAX_VALUE));
@@ -47,14 +47,14 @@ final class EpisodeZeros {
   /// Ends a run. `seenMicros` is how long its values were beyond the limit, and `beyondMicros` how
   /// long they were beyond each threshold.
   void endRun(long seenMicros, long[] beyondMicros) {
-    if (runMicros > 0 && seenMicros >= MIN_SEEN_MICROS) {
-      allMicros += runMicros;
+    if (zeroMicrosInRun > 0 && seenMicros >= MIN_ABNORMAL_MICROS) {
+      totalZeroMicros += zeroMicrosInRun;
       Severity reached = Severity.MILD;
       for (int i = 0; i < beyondMicros.length; i++) {
-        if (beyondMicros[i] >= MIN_SEEN_MICROS) {
-          addedMicros[i] += runMicros;
+        if (beyondMicros[i] >= MIN_ABNORMAL_MICROS) {
+          addedMicros[i] += zeroMicrosInRun;
           Threshold threshold = thresholds.get(i);
-          if (beyondMicros[i] + runMicros >= threshold.seconds() * 1e6
+          if (beyondMicros[i] + zeroMicrosInRun >= threshold.seconds() * 1e6
               && threshold.severity().compareTo(reached) > 0) {
             reached = threshold.severity();
           }
@@ -66,15 +66,15 @@ final class EpisodeZeros {
         worst = longestOfRun;
       }
     }
-    runMicros = 0;
+    zeroMicrosInRun = 0;
     longestOfRun = Optional.empty();
   }
 
-  long micros() {
-    return allMicros;
+  long totalZeroMicros() {
+    return totalZeroMicros;
   }
 
-  long microsBeyond(int threshold) {
+  long zeroMicrosBeyond(int threshold) {
     return addedMicros[threshold];
   }
 
@@ -92,7 +92,7 @@ final class EpisodeZeros {
         reached == Severity.SEVERE
             ? Report.Zeros.Context.IN_SEVERE_EPISODE
             : Report.Zeros.Context.IN_EPISODE;
-    return worst.map(stretch -> new Report.Zeros(sign, stretch, allMicros / 1e6, context));
+    return worst.map(stretch -> new Report.Zeros(sign, stretch, totalZeroMicros / 1e6, context));
   }
 
   private static double seconds(Optional<Report.Stretch> stretch) {

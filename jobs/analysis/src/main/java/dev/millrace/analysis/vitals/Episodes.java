@@ -20,7 +20,7 @@ final class Episodes {
 
   /// Brief episodes are no longer mild once their total time beyond a threshold reaches this
   /// multiple of that threshold's duration.
-  private static final int REPEATS = 5;
+  private static final int TOTAL_DURATION_FACTOR = 5;
 
   private final SignTables tables;
   private final String person;
@@ -58,7 +58,7 @@ final class Episodes {
   private long count;
   private long fromMicros;
   private long toMicros;
-  private long heldMicros;
+  private long episodeMicros;
   private double area;
   private double extreme;
   private long extremeMicros;
@@ -100,7 +100,7 @@ final class Episodes {
     Optional<Double> level =
         Threshold.of(column, -1, tables).stream()
             .map(Threshold::level)
-            .filter(one -> one > column.low().orElseThrow())
+            .filter(thresholdLevel -> thresholdLevel > column.low().orElseThrow())
             .max(Double::compare);
     return new Episodes(tables, person, column, -1, level, false);
   }
@@ -127,7 +127,7 @@ final class Episodes {
 
   /// Returns the first row in `from..to` that is on the other side of the limit from the values so
   /// far. Returns `from` if the pending value `held` has already crossed it.
-  int endOfSide(double held, EvenRows rows, int index, int from, int to) {
+  int firstCrossingRow(double held, EvenRows rows, int index, int from, int to) {
     if (isBeyond(held) != inRun) {
       return from;
     }
@@ -167,20 +167,21 @@ final class Episodes {
   /// observed. Call this after the series has ended.
   Optional<Report.Zeros> finishZeros(long observedMicros) {
     zeros.endRun(seenMicros, beyondMicros);
-    double micros = (double) (allMicros + zeros.micros());
-    boolean addUp =
-        Report.Episode.addUp(micros / 1e6, micros / (observedMicros + zeros.micros()))
+    double micros = (double) (allMicros + zeros.totalZeroMicros());
+    boolean totalNeedsReview =
+        Report.Episode.isLongEnoughInTotal(
+                micros / 1e6, micros / (observedMicros + zeros.totalZeroMicros()))
             || IntStream.range(0, thresholds.size())
-                .anyMatch(i -> totalExceedsThreshold(i, zeros.microsBeyond(i)));
+                .anyMatch(i -> totalExceedsThreshold(i, zeros.zeroMicrosBeyond(i)));
     return zeros.finish(
         column.name(),
         worst.isEmpty() ? Severity.MILD : worst.getFirst().severity(),
-        isTemplateLimit && addUp);
+        isTemplateLimit && totalNeedsReview);
   }
 
   private boolean totalExceedsThreshold(int threshold, long moreMicros) {
     return allBeyondMicros[threshold] + moreMicros
-        >= REPEATS * thresholds.get(threshold).seconds() * 1e6;
+        >= TOTAL_DURATION_FACTOR * thresholds.get(threshold).seconds() * 1e6;
   }
 
   private void addBeyond(long micros, double value, long lengthMicros, boolean isSpotCheck) {
@@ -195,7 +196,7 @@ final class Episodes {
     }
     toMicros = micros;
     unknownLength |= isSpotCheck;
-    heldMicros += lengthMicros;
+    episodeMicros += lengthMicros;
     seenMicros += lengthMicros;
     area += excess * (lengthMicros / MINUTE_MICROS);
 
@@ -225,27 +226,27 @@ final class Episodes {
       return;
     }
     boolean written =
-        isTemplateLimit && (unknownLength || heldMicros / 1e6 >= tables.leastEpisodeSeconds());
+        isTemplateLimit && (unknownLength || episodeMicros / 1e6 >= tables.minEpisodeSeconds());
     if (written) {
       episodes++;
       tables
-          .row(tables.episodes(), person, column, fromMicros)
+          .beginRow(tables.episodes(), person, column, fromMicros)
           .text(tables.timeline().text().apply(toMicros))
           .text(side < 0 ? "low" : "high")
           .number(count)
           .number(extreme)
-          .number(unknownLength && heldMicros == 0 ? Double.NaN : heldMicros / 1e6)
-          .number(unknownLength && heldMicros == 0 ? Double.NaN : SignTables.rounded(area))
+          .number(unknownLength && episodeMicros == 0 ? Double.NaN : episodeMicros / 1e6)
+          .number(unknownLength && episodeMicros == 0 ? Double.NaN : SignTables.rounded(area))
           .endRow();
     }
     if (written || severity != Severity.MILD) {
       addToWorst();
     }
     allValues += count;
-    allMicros += heldMicros;
+    allMicros += episodeMicros;
     allArea += area;
     count = 0;
-    heldMicros = 0;
+    episodeMicros = 0;
     area = 0;
     unknownLength = false;
     severity = Severity.MILD;
@@ -259,7 +260,7 @@ final class Episodes {
             side < 0,
             limit,
             time.seconds(fromMicros),
-            heldMicros / 1e6,
+            episodeMicros / 1e6,
             SignTables.rounded(area),
             time.point(extreme, extremeMicros)));
     worst.sort(Report.Episode.WORST_FIRST);

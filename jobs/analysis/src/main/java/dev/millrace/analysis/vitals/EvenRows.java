@@ -35,7 +35,7 @@ public final class EvenRows {
   }
 
   /// Returns the same rows, shifted in time so that the first is one step after `micros`.
-  public EvenRows after(long micros) {
+  public EvenRows shiftedToFollow(long micros) {
     return new EvenRows(fields, scaled, offset, micros + stepMicros, stepMicros);
   }
 

@@ -21,7 +21,7 @@ final class FrozenValues {
   /// A step is a gap if it is longer than both this and three times the previous step.
   private static final long MIN_GAP_MICROS = 10 * 60_000_000L;
 
-  private final double[] last;
+  private final double[] lastValues;
   private final long[] previousMicros;
   private final long[] stepMicros;
 
@@ -36,21 +36,21 @@ final class FrozenValues {
   private long toMicros;
 
   FrozenValues(int fields) {
-    last = new double[fields];
-    Arrays.fill(last, Double.NaN);
+    lastValues = new double[fields];
+    Arrays.fill(lastValues, Double.NaN);
     previousMicros = new long[fields];
     stepMicros = new long[fields];
     observedMicros = new long[fields];
   }
 
   void add(int field, long micros, double value) {
-    if (!Double.isNaN(last[field]) && micros > previousMicros[field]) {
+    if (!Double.isNaN(lastValues[field]) && micros > previousMicros[field]) {
       observe(field, micros);
     }
     previousMicros[field] = micros;
-    if (value != last[field] || micros < lastChangeMicros) {
-      changes += Double.isNaN(last[field]) ? 0 : 1;
-      last[field] = value;
+    if (value != lastValues[field] || micros < lastChangeMicros) {
+      changes += Double.isNaN(lastValues[field]) ? 0 : 1;
+      lastValues[field] = value;
       lastChangeMicros = micros;
       repeats = 0;
     } else if (++repeats >= MIN_REPEATS && observedMicros[field] > longestMicros) {

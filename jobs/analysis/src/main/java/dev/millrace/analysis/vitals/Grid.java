@@ -16,27 +16,33 @@ import java.util.stream.Stream;
 final class Grid {
   private static final int DEFAULT_STEP_SECONDS = 60;
 
-  private final int[] signs;
+  private final int[] vitalSignFields;
   private final Timeline timeline;
   private final long stepMicros;
   private final CsvWriter csv;
   private final double[] sums;
   private final long[] counts;
   private String person = "";
-  private long fromMicros;
+  private long stepStartMicros;
   private boolean stepHasValues;
 
-  /// @param signs the indexes in `columns` of the vital signs to write
-  Grid(List<Column> columns, int[] signs, Template template, Timeline timeline, Output output)
+  /// @param vitalSignFields the indexes in `columns` of the vital signs to write
+  Grid(
+      List<Column> columns,
+      int[] vitalSignFields,
+      Template template,
+      Timeline timeline,
+      Output output)
       throws IOException {
-    this.signs = signs;
+    this.vitalSignFields = vitalSignFields;
     this.timeline = timeline;
     this.stepMicros =
         template.algorithm().flatMap(Template.Algorithm::gridSeconds).orElse(DEFAULT_STEP_SECONDS)
             * 1_000_000L;
     this.sums = new double[columns.size()];
     this.counts = new long[columns.size()];
-    Stream<String> names = IntStream.of(signs).mapToObj(columns::get).map(BuiltIn::heading);
+    Stream<String> names =
+        IntStream.of(vitalSignFields).mapToObj(columns::get).map(BuiltIn::heading);
     this.csv =
         output.csv(
             "grid.csv", Stream.concat(Stream.of("person", "time"), names).toArray(String[]::new));
@@ -45,11 +51,11 @@ final class Grid {
   /// Adds a value. Call [#flush] before adding values of a different person.
   void add(Observation observation, int field, double value) throws IOException {
     if (!stepHasValues
-        || observation.micros() < fromMicros
-        || observation.micros() >= fromMicros + stepMicros) {
+        || observation.micros() < stepStartMicros
+        || observation.micros() >= stepStartMicros + stepMicros) {
       flush();
       person = observation.person();
-      fromMicros = observation.micros() - Math.floorMod(observation.micros(), stepMicros);
+      stepStartMicros = observation.micros() - Math.floorMod(observation.micros(), stepMicros);
       stepHasValues = true;
     }
     sums[field] += value;
@@ -58,7 +64,7 @@ final class Grid {
 
   /// Returns the first row from `from` on that is not in the current step.
   int endOfStep(EvenRows rows, int from) {
-    return stepHasValues ? rows.countBefore(fromMicros + stepMicros) : from;
+    return stepHasValues ? rows.countBefore(stepStartMicros + stepMicros) : from;
   }
 
   /// Adds values of the current step.
@@ -75,8 +81,8 @@ final class Grid {
     if (!stepHasValues) {
       return;
     }
-    csv.text(person).text(timeline.text().apply(fromMicros));
-    for (int field : signs) {
+    csv.text(person).text(timeline.text().apply(stepStartMicros));
+    for (int field : vitalSignFields) {
       csv.number(SignTables.rounded(sums[field] / counts[field]));
       sums[field] = 0;
       counts[field] = 0;

@@ -15,7 +15,7 @@ public final class News2 {
 
   /// Whether a temperature must be converted to the chart's unit.
   static boolean isFahrenheit(Column column) {
-    return Column.fold(column.unit().orElse("")).matches("(?:deg)?f(?:ahrenheit)?");
+    return Column.normalizeName(column.unit().orElse("")).matches("(?:deg)?f(?:ahrenheit)?");
   }
 
   /// Returns the points of each parameter in `values`. On scale 2, an SpO2 of 93 or more can't be
@@ -49,13 +49,13 @@ public final class News2 {
   }
 
   static int points(Column.Parameter parameter, double value, int spo2Scale, boolean onOxygen) {
-    long whole = Math.round(value);
+    long rounded = Math.round(value);
     return switch (parameter) {
-      case RESPIRATION -> band(whole, 3, 9, 1, 12, 0, 21, 2, 25, 3);
-      case SPO2 -> spo2(whole, spo2Scale, onOxygen);
+      case RESPIRATION -> band(rounded, 3, 9, 1, 12, 0, 21, 2, 25, 3);
+      case SPO2 -> spo2(rounded, spo2Scale, onOxygen);
       case OXYGEN -> value > 0 ? 2 : 0;
-      case SYSTOLIC -> band(whole, 3, 91, 2, 101, 1, 111, 0, 220, 3);
-      case PULSE -> band(whole, 3, 41, 1, 51, 0, 91, 1, 111, 2, 131, 3);
+      case SYSTOLIC -> band(rounded, 3, 91, 2, 101, 1, 111, 0, 220, 3);
+      case PULSE -> band(rounded, 3, 41, 1, 51, 0, 91, 1, 111, 2, 131, 3);
       case CONSCIOUSNESS -> value > 0 ? 3 : 0;
       case TEMPERATURE -> band(Math.round(value * 10), 3, 351, 1, 361, 0, 381, 1, 391, 2);
     };

@@ -23,6 +23,7 @@ public final class News2Codes {
   /// in `o2`, and keeps a match from starting inside a number.
   private static final Pattern AMOUNT =
       Pattern.compile("(?<!^o| o|\\d)(\\d{1,3}(?:[.,]\\d+)?) ?(?:%|l(?:pm|/min|itres?|iters?)?)?");
+
   private static final Pattern CANNULA =
       Pattern.compile("(?i)\\b(?:n[cp]?(?![a-z])|nasal|cannula|prongs)");
   private static final Pattern ALERT = Pattern.compile("a|alert|awake|wach");
@@ -53,8 +54,10 @@ public final class News2Codes {
   private static double oxygen(String text, OxygenUnit unit) {
     Matcher amount = AMOUNT.matcher(text);
     if (amount.matches()) {
-      OxygenUnit own = unitOf(text, unit);
-      return own.isPossible(amount(text)) ? (own.isSupplemental(amount(text)) ? 1 : 0) : Double.NaN;
+      OxygenUnit amountUnit = unitOf(text, unit);
+      return amountUnit.isPossible(amount(text))
+          ? (amountUnit.isSupplemental(amount(text)) ? 1 : 0)
+          : Double.NaN;
     }
     return OXYGEN.matcher(amount.replaceAll(" ").strip()).matches() ? 1 : Double.NaN;
   }
@@ -69,10 +72,10 @@ public final class News2Codes {
   /// and an amount of at most 1 for a nasal cannula is in litres. Otherwise the column's unit
   /// applies, with one exception: in a column that doesn't hold flows, a number above 1 next to
   /// other text, as in `mask 5`, could still be a flow, so its unit is unknown.
-  static OxygenUnit unitOf(String text, OxygenUnit ofColumn) {
+  static OxygenUnit unitOf(String text, OxygenUnit columnUnit) {
     Matcher found = AMOUNT.matcher(text.toLowerCase(Locale.ROOT));
     if (!found.find()) {
-      return ofColumn;
+      return columnUnit;
     }
     if (found.group().contains("l") || (CANNULA.matcher(text).find() && amount(text) <= 1)) {
       return OxygenUnit.LITRES;
@@ -80,8 +83,8 @@ public final class News2Codes {
     if (found.group().contains("%")) {
       return OxygenUnit.CONCENTRATION;
     }
-    return found.group().length() == text.length() || ofColumn.isFlow() || amount(text) <= 1
-        ? ofColumn
+    return found.group().length() == text.length() || columnUnit.isFlow() || amount(text) <= 1
+        ? columnUnit
         : OxygenUnit.UNKNOWN;
   }
 }

@@ -39,16 +39,16 @@ final class News2Table {
   private static final Parameter[] PARAMETERS = Parameter.values();
 
   private final List<Column> columns;
-  private final int[] ranks;
+  private final int[] templateOrder;
   private final boolean[] fahrenheit;
   private final List<OxygenUnit> oxygenUnits;
 
   /// Whether scores are calculated. If not, only the level of consciousness is checked.
-  private final boolean scores;
+  private final boolean calculatesScores;
 
   /// Whether the table has too few NEWS2 parameters for anything to be reported, so that rows only
   /// need to be counted.
-  private final boolean idle;
+  private final boolean onlyCountsRows;
 
   private final int spo2Scale;
   private final Timeline timeline;
@@ -62,7 +62,7 @@ final class News2Table {
   private final Set<Parameter> roundParameters = EnumSet.noneOf(Parameter.class);
   private final Set<Parameter> lastRoundParameters = EnumSet.noneOf(Parameter.class);
   private final Set<Parameter> personParameters = EnumSet.noneOf(Parameter.class);
-  private final Map<String, Report.Point> red = new TreeMap<>();
+  private final Map<String, Report.Point> firstRedValues = new TreeMap<>();
   private String person = "";
   private long roundMicros;
   private long lastMicros;
@@ -76,7 +76,7 @@ final class News2Table {
       throws IOException {
     this.columns = columns;
     List<String> names = template.columns().stream().map(Column::name).toList();
-    this.ranks =
+    this.templateOrder =
         columns.stream()
             .mapToInt(column ->
                 names.contains(column.name()) ? names.indexOf(column.name()) : names.size())
@@ -85,13 +85,13 @@ final class News2Table {
     for (int i = 0; i < fahrenheit.length; i++) {
       fahrenheit[i] = News2.isFahrenheit(columns.get(i));
     }
-    Set<Parameter> known =
+    Set<Parameter> availableParameters =
         columns.stream().flatMap(column -> column.news2().stream()).collect(Collectors.toSet());
     this.oxygenUnits = columns.stream().map(OxygenUnit::of).toList();
-    this.scores = tables.news2();
-    this.idle =
-        (!scores || known.size() < MIN_PARAMETERS_TO_WRITE)
-            && !known.contains(Parameter.CONSCIOUSNESS);
+    this.calculatesScores = tables.news2();
+    this.onlyCountsRows =
+        (!calculatesScores || availableParameters.size() < MIN_PARAMETERS_TO_WRITE)
+            && !availableParameters.contains(Parameter.CONSCIOUSNESS);
     this.spo2Scale = tables.spo2Scale();
     this.timeline = tables.timeline();
     this.findings = findings;
@@ -113,7 +113,7 @@ final class News2Table {
   }
 
   void add(Observation observation) throws IOException {
-    if (idle) {
+    if (onlyCountsRows) {
       incomplete++;
       return;
     }
@@ -135,7 +135,7 @@ final class News2Table {
   }
 
   void addAll(String name, EvenRows rows, int from, int to) throws IOException {
-    if (idle) {
+    if (onlyCountsRows) {
       incomplete += to - from;
       return;
     }
@@ -155,7 +155,7 @@ final class News2Table {
       double number = cells.state(i) == Cells.State.FLAGGED ? Double.NaN : cells.value(i);
       if (parameter == null
           || Double.isNaN(number)
-          || (!scores && parameter != Parameter.CONSCIOUSNESS)) {
+          || (!calculatesScores && parameter != Parameter.CONSCIOUSNESS)) {
         continue;
       }
       if (parameter == Parameter.OXYGEN) {
@@ -164,8 +164,8 @@ final class News2Table {
                 ? number > 0
                 : oxygenUnits.get(field).isSupplemental(number);
         rowValues.merge(parameter, given ? 1.0 : 0.0, Math::max);
-      } else if (ranks[field] < chosen.getOrDefault(parameter, Integer.MAX_VALUE)) {
-        chosen.put(parameter, ranks[field]);
+      } else if (templateOrder[field] < chosen.getOrDefault(parameter, Integer.MAX_VALUE)) {
+        chosen.put(parameter, templateOrder[field]);
         rowValues.put(parameter, fahrenheit[field] ? (number - 32) / 1.8 : number);
       }
     }
@@ -216,11 +216,11 @@ final class News2Table {
   /// round that a nurse entered. Such values count immediately, whereas a monitor's values must
   /// persist for the time that [Threshold] defines. If the round isn't written, only consciousness
   /// is checked.
-  private void noteRed(Map<Parameter, Integer> points, boolean round) {
+  private void noteRed(Map<Parameter, Integer> points, boolean roundIsWritten) {
     values.forEach((parameter, value) -> {
       if (points.getOrDefault(parameter, 0) == RED_POINTS
-          && (round || parameter == Parameter.CONSCIOUSNESS)) {
-        red.computeIfAbsent(
+          && (roundIsWritten || parameter == Parameter.CONSCIOUSNESS)) {
+        firstRedValues.computeIfAbsent(
             parameter.name().toLowerCase(Locale.ROOT),
             _ ->
                 timeline.point(
@@ -257,12 +257,12 @@ final class News2Table {
             complete == 0 ? Optional.empty() : Optional.of(highest),
             Optional.ofNullable(peak).map(point -> (int) point.value()),
             Optional.ofNullable(peak),
-            new TreeMap<>(red));
+            new TreeMap<>(firstRedValues));
     complete = 0;
     incomplete = 0;
     highest = 0;
     peak = null;
-    red.clear();
+    firstRedValues.clear();
     values.clear();
     personParameters.clear();
     lastRoundParameters.clear();

@@ -15,7 +15,7 @@ final class Oximetry {
   private final long[] microsAt = new long[101];
 
   /// The total time in which values are frequent enough to show a desaturation.
-  private long denseMicros;
+  private long denselySampledMicros;
 
   /// Adds a value that remains current for `lengthMicros`.
   void add(double value, long lengthMicros) {
@@ -24,7 +24,7 @@ final class Oximetry {
       interrupt();
       return;
     }
-    denseMicros += lengthMicros;
+    denselySampledMicros += lengthMicros;
     desaturations.add(value, lengthMicros);
   }
 
@@ -35,13 +35,14 @@ final class Oximetry {
   /// Returns the number of desaturations of 3 or of 4 points per hour, or empty if most values are
   /// too far apart.
   Optional<Double> desaturationIndex(int points) {
-    return denseMicros > 0 && 2 * denseMicros >= Arrays.stream(microsAt).sum()
-        ? Optional.of(SignTables.rounded(desaturations.count(points) / (denseMicros / HOUR_MICROS)))
+    return denselySampledMicros > 0 && 2 * denselySampledMicros >= Arrays.stream(microsAt).sum()
+        ? Optional.of(
+            SignTables.rounded(desaturations.count(points) / (denselySampledMicros / HOUR_MICROS)))
         : Optional.empty();
   }
 
   /// Returns the oximetry statistics. Call this only after some time has been observed.
-  Report.Oximetry figures(boolean withHistogram) {
+  Report.Oximetry statistics(boolean withHistogram) {
     double under = (double) Arrays.stream(microsAt, 0, T90_PERCENT).sum();
     return new Report.Oximetry(
         SignTables.rounded(under / 60e6),

@@ -22,10 +22,10 @@ final class OxygenSupply {
 
   private Optional<Report.Quote> highestIfFlows = Optional.empty();
   private Optional<Report.Quote> highestIfFractions = Optional.empty();
-  private Optional<Report.Quote> mostNearAir = Optional.empty();
-  private boolean hasAir;
+  private Optional<Report.Quote> highestFrom18To20 = Optional.empty();
+  private boolean hasRoomAirReading;
   private boolean hasFlow;
-  private boolean hasQuarter;
+  private boolean hasAmbiguousBelowOne;
   private boolean hasFraction;
 
   /// Adds one reading of the oxygen supply.
@@ -35,14 +35,14 @@ final class OxygenSupply {
     double amount = unit.convert(written);
     boolean hasNoUnit = unit == OxygenUnit.UNKNOWN;
     if (hasNoUnit && amount >= MIN_AIR_PERCENT && amount <= MAX_UNITLESS_FLOW) {
-      mostNearAir = higherOf(mostNearAir, quote.apply(amount));
+      highestFrom18To20 = higherOf(highestFrom18To20, quote.apply(amount));
       return;
     }
     boolean percent = hasNoUnit ? amount > MAX_UNITLESS_FLOW : !unit.isFlow();
     boolean ambiguous = hasNoUnit && amount >= AIR && amount <= 1;
-    hasAir |= hasNoUnit && percent && !unit.isSupplemental(written);
+    hasRoomAirReading |= hasNoUnit && percent && !unit.isSupplemental(written);
     hasFlow |= !percent && !ambiguous;
-    hasQuarter |= ambiguous && amount < 1;
+    hasAmbiguousBelowOne |= ambiguous && amount < 1;
     hasFraction |= ambiguous && amount % FLOW_STEP != 0;
     if (unit.isSupplemental(written)) {
       double litres = percent ? litres(amount) : amount;
@@ -55,17 +55,21 @@ final class OxygenSupply {
   }
 
   Optional<Report.Quote> highestFlow() {
-    Optional<Report.Quote> most =
-        hasFraction || (hasQuarter && !hasFlow) ? highestIfFractions : highestIfFlows;
-    return hasAir || mostNearAir.isEmpty() ? most : higherOf(most, mostNearAir.get());
+    Optional<Report.Quote> highest =
+        hasFraction || (hasAmbiguousBelowOne && !hasFlow) ? highestIfFractions : highestIfFlows;
+    return hasRoomAirReading || highestFrom18To20.isEmpty()
+        ? highest
+        : higherOf(highest, highestFrom18To20.get());
   }
 
   private static double litres(double percent) {
     return (percent - 20) / 4;
   }
 
-  private static Optional<Report.Quote> higherOf(Optional<Report.Quote> most, Report.Quote next) {
-    return most.filter(one -> one.first().value() >= next.first().value())
+  private static Optional<Report.Quote> higherOf(
+      Optional<Report.Quote> highest, Report.Quote next) {
+    return highest
+        .filter(one -> one.first().value() >= next.first().value())
         .or(() -> Optional.of(next));
   }
 }

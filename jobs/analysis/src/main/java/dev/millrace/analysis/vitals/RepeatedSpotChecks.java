@@ -23,16 +23,20 @@ final class RepeatedSpotChecks {
   /// medium length. It also has a plausible number of brief intervals for repeats, most of which
   /// are too long to come from a monitor.
   void detect(long[] stepMicros) {
-    long brief = LongStream.of(stepMicros).filter(step -> step <= MAX_REPEAT_MICROS).count();
-    long apart =
-        LongStream.of(stepMicros).filter(step -> step > SignLimitTracker.SPOT_MICROS).count();
-    long monitored = LongStream.of(stepMicros).filter(step -> step <= MONITOR_MICROS).count();
+    long briefIntervals =
+        LongStream.of(stepMicros).filter(step -> step <= MAX_REPEAT_MICROS).count();
+    long longIntervals =
+        LongStream.of(stepMicros)
+            .filter(step -> step > SignLimitTracker.SPOT_CHECK_INTERVAL_MICROS)
+            .count();
+    long monitorIntervals =
+        LongStream.of(stepMicros).filter(step -> step <= MONITOR_MICROS).count();
     isDiary =
-        apart >= 2
-            && 2 * monitored < brief
-            && 4 * brief >= apart
-            && brief <= MAX_REPEATS * (apart + 1)
-            && 2 * apart > stepMicros.length - brief;
+        longIntervals >= 2
+            && 2 * monitorIntervals < briefIntervals
+            && 4 * briefIntervals >= longIntervals
+            && briefIntervals <= MAX_REPEATS * (longIntervals + 1)
+            && 2 * longIntervals > stepMicros.length - briefIntervals;
   }
 
   /// Records the interval before the next reading.
@@ -41,12 +45,12 @@ final class RepeatedSpotChecks {
   }
 
   /// Whether the current readings belong to a diary, as opposed to continuous monitoring.
-  boolean active() {
+  boolean isInDiary() {
     return isDiary && repeats <= MAX_REPEATS;
   }
 
   /// Whether an interval is short enough to lie within one sitting.
   boolean isRepeat(long stepMicros) {
-    return active() && stepMicros <= MAX_REPEAT_MICROS;
+    return isInDiary() && stepMicros <= MAX_REPEAT_MICROS;
   }
 }

@@ -71,13 +71,13 @@ final class RestingRate {
   }
 
   /// Adds a value that remains current for `lengthMicros`. An occasional measurement counts for at
-  /// most `SignLimitTracker.SPOT_MICROS`.
+  /// most `SignLimitTracker.SPOT_CHECK_INTERVAL_MICROS`.
   void add(long micros, double value, long lengthMicros) {
     if (micros - MAX_GAP_MICROS > endMicros) {
       endWindow();
       elevated = new Span();
     }
-    long observed = Math.min(lengthMicros, SignLimitTracker.SPOT_MICROS);
+    long observed = Math.min(lengthMicros, SignLimitTracker.SPOT_CHECK_INTERVAL_MICROS);
     window.add(micros, observed, (value - restingLevel) * observed, value, micros);
     endMicros = micros + lengthMicros;
     if (window.observedMicros >= WINDOW_MICROS) {

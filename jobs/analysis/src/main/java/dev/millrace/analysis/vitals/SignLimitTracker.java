@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class SignLimitTracker {
   /// A value that is further than this from the next one is a spot check, which says nothing about
   /// the time between them.
-  static final long SPOT_MICROS = 90 * 60_000_000L;
+  static final long SPOT_CHECK_INTERVAL_MICROS = 90 * 60_000_000L;
 
   private final Extremes sparklineExtremes = new Extremes();
   private final Column column;
@@ -31,10 +31,10 @@ final class SignLimitTracker {
   private final @Nullable Oximetry oximetry;
   private long observedMicros;
   private long spotMicros;
-  private long heldSinceMicros;
-  private double[] held = new double[1];
-  private int heldCount;
-  private boolean heldIsSpot;
+  private long pendingSinceMicros;
+  private double[] pendingValues = new double[1];
+  private int pendingCount;
+  private boolean pendingIsSpotCheck;
   private double lowest = Double.POSITIVE_INFINITY;
   private long lowestMicros;
   private double highest = Double.NEGATIVE_INFINITY;
@@ -53,26 +53,34 @@ final class SignLimitTracker {
 
   /// @param spot whether the value is a spot check even if another follows soon
   void add(long micros, double value, boolean spot) throws IOException {
-    if (micros != heldSinceMicros) {
-      flushHeldValues(micros, false);
+    if (micros != pendingSinceMicros) {
+      flushPendingValues(micros, false);
     }
-    heldSinceMicros = micros;
-    heldIsSpot = spot;
-    held = heldCount < held.length ? held : Arrays.copyOf(held, 2 * heldCount);
-    held[heldCount++] = value;
+    pendingSinceMicros = micros;
+    pendingIsSpotCheck = spot;
+    pendingValues =
+        pendingCount < pendingValues.length
+            ? pendingValues
+            : Arrays.copyOf(pendingValues, 2 * pendingCount);
+    pendingValues[pendingCount++] = value;
     noteExtremes(micros, value);
   }
 
   /// Returns the exclusive end of the range of rows, starting at `from`, in which neither limit is
   /// crossed in either direction. That range can be added in bulk with `addAll`.
-  int endOfSteady(EvenRows rows, int index, int from, int to) {
-    return heldCount != 1 || rows.stepMicros() > SPOT_MICROS
+  int endOfRangeWithoutCrossing(EvenRows rows, int index, int from, int to) {
+    return pendingCount != 1 || rows.stepMicros() > SPOT_CHECK_INTERVAL_MICROS
         ? from
-        : above.endOfSide(
-            held[0], rows, index, from, below.endOfSide(held[0], rows, index, from, to));
+        : above.firstCrossingRow(
+            pendingValues[0],
+            rows,
+            index,
+            from,
+            below.firstCrossingRow(pendingValues[0], rows, index, from, to));
   }
 
-  /// Adds a range of values in bulk. The range must have been chosen with [#endOfSteady].
+  /// Adds a range of values in bulk. The range must have been chosen with
+  /// [#endOfRangeWithoutCrossing].
   void addAll(ColumnSlice slice) throws IOException {
     add(slice.micros(0), slice.values[0], false);
     below.addAll(slice);
@@ -86,12 +94,14 @@ final class SignLimitTracker {
         oximetry.add(slice.values[i], slice.stepMicros);
       }
     }
-    observedMicros += slice.lastMicros() - heldSinceMicros;
-    heldSinceMicros = slice.lastMicros();
-    held[0] = slice.last();
-    if (slice.min >= lowest && slice.max <= highest && sparklineExtremes.covers(heldSinceMicros)) {
-      sparklineExtremes.add(heldSinceMicros, slice.min);
-      sparklineExtremes.add(heldSinceMicros, slice.max);
+    observedMicros += slice.lastMicros() - pendingSinceMicros;
+    pendingSinceMicros = slice.lastMicros();
+    pendingValues[0] = slice.last();
+    if (slice.min >= lowest
+        && slice.max <= highest
+        && sparklineExtremes.covers(pendingSinceMicros)) {
+      sparklineExtremes.add(pendingSinceMicros, slice.min);
+      sparklineExtremes.add(pendingSinceMicros, slice.max);
     } else {
       for (int i = 1; i < slice.count; i++) {
         noteExtremes(slice.micros(i), slice.values[i]);
@@ -113,7 +123,7 @@ final class SignLimitTracker {
 
   /// Records that a gap begins, or that the series ends.
   void interrupt(long micros) throws IOException {
-    flushHeldValues(micros, observedMicros == 0 && micros == heldSinceMicros);
+    flushPendingValues(micros, observedMicros == 0 && micros == pendingSinceMicros);
     below.end();
     nearlyBelow.end();
     above.end();
@@ -138,34 +148,37 @@ final class SignLimitTracker {
         .max(Report.Zeros.WORST_LAST);
   }
 
-  private void flushHeldValues(long micros, boolean isOnlyReading) throws IOException {
-    long whole = micros - heldSinceMicros;
-    boolean spot = heldIsSpot || whole > SPOT_MICROS;
-    for (int i = 0; i < heldCount; i++) {
-      long length = heldCount == 1 ? whole : whole / heldCount + (i < whole % heldCount ? 1 : 0);
+  private void flushPendingValues(long micros, boolean isOnlyReading) throws IOException {
+    long totalMicros = micros - pendingSinceMicros;
+    boolean spot = pendingIsSpotCheck || totalMicros > SPOT_CHECK_INTERVAL_MICROS;
+    for (int i = 0; i < pendingCount; i++) {
+      long length =
+          pendingCount == 1
+              ? totalMicros
+              : totalMicros / pendingCount + (i < totalMicros % pendingCount ? 1 : 0);
       observedMicros += length;
       for (RestingRate check : resting) {
-        check.add(heldSinceMicros, held[i], length);
+        check.add(pendingSinceMicros, pendingValues[i], length);
       }
       if (spot) {
         spotMicros += length;
         length = 0;
       }
-      below.add(heldSinceMicros, held[i], length, isOnlyReading || spot);
-      nearlyBelow.add(heldSinceMicros, held[i], length, isOnlyReading || spot);
-      above.add(heldSinceMicros, held[i], length, isOnlyReading || spot);
+      below.add(pendingSinceMicros, pendingValues[i], length, isOnlyReading || spot);
+      nearlyBelow.add(pendingSinceMicros, pendingValues[i], length, isOnlyReading || spot);
+      above.add(pendingSinceMicros, pendingValues[i], length, isOnlyReading || spot);
       if (oximetry != null && !spot) {
-        oximetry.add(held[i], length);
+        oximetry.add(pendingValues[i], length);
       }
     }
-    heldCount = 0;
+    pendingCount = 0;
   }
 
   /// Returns the statistics of the vital sign. Call this after its series has ended.
   ///
   /// @param detailed whether to include full lists. To limit its size, a report has them only for
   ///   its first vital signs
-  Report.Sign sign(
+  Report.Sign statistics(
       Report.Channel values,
       long gaps,
       double gapSeconds,
@@ -201,7 +214,7 @@ final class SignLimitTracker {
         extremes ? Optional.of(timeline.point(highest, highestMicros)) : Optional.empty(),
         worst(detailed ? Integer.MAX_VALUE : 1),
         offScale,
-        saturation.map(one -> one.figures(detailed)),
+        saturation.map(one -> one.statistics(detailed)),
         lapses,
         hasDurations ? Optional.empty() : Optional.of(true),
         extremes && column.hasLimits()

@@ -59,25 +59,25 @@ final class SignSeries {
   private long lastCellMicros = NONE;
   private long lastValueMicros = NONE;
   private double lastValue;
-  private long absentMicros = NONE;
+  private long missingSinceMicros = NONE;
   private long gaps;
   private long gapMicros;
   private long stepCount;
   private long offScale;
-  private boolean skipped;
+  private boolean skippedPlaceholder;
   private boolean droppedInGap;
   private int newZeros;
   private long zerosInGap;
 
   /// A non-empty cell. Its value is NaN if it is missing or was dropped.
   ///
-  /// @param afterCodes whether cells without a value were skipped before this one
+  /// @param afterPlaceholders whether cells without a value were skipped before this one
   /// @param zeros the number of dropped zeros among this cell and the skipped ones
   private record Sample(
       long micros,
       double value,
       long emptyBefore,
-      boolean afterCodes,
+      boolean afterPlaceholders,
       boolean dropped,
       int zeros) {}
 
@@ -126,12 +126,12 @@ final class SignSeries {
       offScale++;
       dataGaps.addOffScaleText(micros, cells.text(index));
     } else if (state == Cells.State.NOT_A_NUMBER) {
-      dataGaps.unreadable(micros, cells.text(index));
+      dataGaps.addUnreadableCell(micros, cells.text(index));
     }
     newZeros += Double.isNaN(value) && cells.number(index) == 0 ? 1 : 0;
     if (intermittent && Double.isNaN(value)) {
       lastMoment += moment > 0 ? 1 : 0;
-      skipped = true;
+      skippedPlaceholder = true;
       return;
     }
     var sample =
@@ -139,12 +139,12 @@ final class SignSeries {
             micros,
             value,
             Math.max(0, moment - lastMoment - 1),
-            skipped,
+            skippedPlaceholder,
             !state.kept() && state != Cells.State.MISSING,
             newZeros);
     newZeros = 0;
     lastMoment = moment;
-    skipped = false;
+    skippedPlaceholder = false;
     if (intervalKnown && buffered.isEmpty() && !isLate(micros)) {
       process(sample);
       return;
@@ -157,29 +157,30 @@ final class SignSeries {
 
   /// Returns the end index of the rows, starting at `from`, that can be added in bulk: they
   /// continue this series at its usual interval, and end neither a window nor an episode.
-  int endOfSteady(long moment, EvenRows rows, int index, int from, int to) {
+  int endOfSteadyRows(long moment, EvenRows rows, int index, int from, int to) {
     boolean steady =
         intervalKnown
             && buffered.isEmpty()
-            && !skipped
-            && !spotChecks.active()
+            && !skippedPlaceholder
+            && !spotChecks.isInDiary()
             && moment == lastMoment
-            && absentMicros == NONE
+            && missingSinceMicros == NONE
             && intervalMicros == rows.stepMicros()
             && lastValueMicros == rows.micros(from - 1)
             && drawnMicros <= lastValueMicros
             && tables.gapSeconds().isEmpty();
     return steady
-        ? limitTracker.endOfSteady(rows, index, from, Math.min(to, windows.endOfWindow(rows, from)))
+        ? limitTracker.endOfRangeWithoutCrossing(
+            rows, index, from, Math.min(to, windows.endOfWindow(rows, from)))
         : from;
   }
 
-  /// Adds a range of values in bulk. The range must have been approved by [#endOfSteady].
+  /// Adds a range of values in bulk. The range must have been approved by [#endOfSteadyRows].
   void addAll(ColumnSlice slice) throws IOException {
     // Only the last `NEARBY_STEPS` steps are remembered, so adding more equal steps would change
     // nothing.
     for (int i = 0; i < Math.min(slice.count, NEARBY_STEPS); i++) {
-      dataGaps.step(slice.micros(i - 1), slice.micros(i));
+      dataGaps.addInterval(slice.micros(i - 1), slice.micros(i));
       addStep(slice.stepMicros);
     }
     lastMoment += slice.count;
@@ -212,7 +213,7 @@ final class SignSeries {
       long adjacent =
           buffered.stream()
               .skip(1)
-              .filter(sample -> sample.emptyBefore() == 0 && !sample.afterCodes())
+              .filter(sample -> sample.emptyBefore() == 0 && !sample.afterPlaceholders())
               .count();
       sparse = !buffered.isEmpty() && (adjacent == 0 || adjacent * 2 < buffered.size() - 1);
     }
@@ -234,16 +235,16 @@ final class SignSeries {
     buffered.subList(0, next).clear();
   }
 
-  /// Returns the median of up to `most` intervals after the buffered cell at `from`, or 0 if there
-  /// are none.
-  private long medianStep(int from, int most) {
+  /// Returns the median of up to `maxSteps` intervals after the buffered cell at `from`, or 0 if
+  /// there are none.
+  private long medianStep(int from, int maxSteps) {
     long[] sorted =
-        stepsAhead(from, most).filter(step -> !spotChecks.isRepeat(step)).sorted().toArray();
+        stepsAhead(from, maxSteps).filter(step -> !spotChecks.isRepeat(step)).sorted().toArray();
     return sorted.length == 0 ? 0 : sorted[(sorted.length - 1) / 2];
   }
 
-  private LongStream stepsAhead(int from, int most) {
-    return IntStream.range(from + 1, Math.min(buffered.size(), from + 1 + most))
+  private LongStream stepsAhead(int from, int maxSteps) {
+    return IntStream.range(from + 1, Math.min(buffered.size(), from + 1 + maxSteps))
         .mapToLong(i -> buffered.get(i).micros() - buffered.get(i - 1).micros())
         .filter(step -> step > 0);
   }
@@ -274,25 +275,25 @@ final class SignSeries {
       endSection(lastCellMicros);
     }
     if (lastCellMicros == NONE ? micros - firstMicros > intervalMicros / 2 : isLate(micros)) {
-      countEmpty(sample.emptyBefore(), sample.afterCodes());
+      countEmpty(sample.emptyBefore(), sample.afterPlaceholders());
     }
     lastCellMicros = micros;
     zerosInGap += sample.zeros();
     if (Double.isNaN(value)) {
-      absentMicros = absentMicros == NONE ? micros : absentMicros;
+      missingSinceMicros = missingSinceMicros == NONE ? micros : missingSinceMicros;
       droppedInGap |= sample.dropped();
     } else {
-      if (absentMicros != NONE || step != intervalMicros || tables.gapSeconds().isPresent()) {
+      if (missingSinceMicros != NONE || step != intervalMicros || tables.gapSeconds().isPresent()) {
         endGap(micros);
       }
       if (lastValueMicros != NONE) {
-        dataGaps.step(lastValueMicros, micros);
+        dataGaps.addInterval(lastValueMicros, micros);
       }
       lastValueMicros = micros;
       lastValue = value;
       zerosInGap = 0;
       windows.add(micros, value);
-      limitTracker.add(micros, value, spotChecks.active());
+      limitTracker.add(micros, value, spotChecks.isInDiary());
       trend.add(tables.timeline().seconds(micros), value);
       draw(micros, value);
     }
@@ -312,7 +313,7 @@ final class SignSeries {
 
   /// Ends the series, or its part before the clock is set back.
   private void endSection(long lastMicros) throws IOException {
-    if (absentMicros != NONE) {
+    if (missingSinceMicros != NONE) {
       endGap(lastMicros + intervalMicros);
     }
     windows.flush();
@@ -320,11 +321,11 @@ final class SignSeries {
     lastValueMicros = NONE;
   }
 
-  private void countEmpty(long cells, boolean codes) {
-    if ((cells > 0 || codes) && !sparse) {
-      counter.missing(cells);
-      if (absentMicros == NONE) {
-        absentMicros = lastCellMicros == NONE ? firstMicros : lastCellMicros + intervalMicros;
+  private void countEmpty(long cells, boolean skippedPlaceholders) {
+    if ((cells > 0 || skippedPlaceholders) && !sparse) {
+      counter.countMissing(cells);
+      if (missingSinceMicros == NONE) {
+        missingSinceMicros = lastCellMicros == NONE ? firstMicros : lastCellMicros + intervalMicros;
       }
     }
   }
@@ -332,12 +333,12 @@ final class SignSeries {
   /// Handles a possible gap that ends at `toMicros`, and records it if it is long enough. A gap
   /// lasts from the time when a value was due until the next value.
   private void endGap(long toMicros) throws IOException {
-    boolean absent = absentMicros != NONE;
+    boolean absent = missingSinceMicros != NONE;
     long due = lastValueMicros == NONE ? toMicros : lastValueMicros + intervalMicros;
-    long from = absent ? Math.min(absentMicros, due) : due;
+    long from = absent ? Math.min(missingSinceMicros, due) : due;
     long distance = toMicros - (lastValueMicros == NONE ? from : lastValueMicros);
     boolean dropped = droppedInGap;
-    absentMicros = NONE;
+    missingSinceMicros = NONE;
     droppedInGap = false;
     boolean gap =
         tables.gapSeconds().isPresent()
@@ -352,16 +353,16 @@ final class SignSeries {
     }
     gaps++;
     if (lastValueMicros != NONE) {
-      dataGaps.lastValue(lastValueMicros, lastValue, toMicros - lastValueMicros);
+      dataGaps.addValueBeforeGap(lastValueMicros, lastValue, toMicros - lastValueMicros);
     }
-    dataGaps.gap(from, toMicros, intervalMicros, dropped);
+    dataGaps.addGap(from, toMicros, intervalMicros, dropped);
     gapMicros += toMicros - from;
     limitTracker.interrupt(from);
     if (zerosInGap > 0 && !(intermittent && sparse)) {
       limitTracker.addZeros(from, Math.min(toMicros - from, zerosInGap * intervalMicros));
     }
     tables
-        .row(tables.gaps(), person, column, from)
+        .beginRow(tables.gaps(), person, column, from)
         .text(tables.timeline().text().apply(toMicros))
         .number((toMicros - from) / 1e6)
         .endRow();
@@ -378,20 +379,20 @@ final class SignSeries {
     processBuffered(0);
     zerosInGap += newZeros;
     if (lastCellMicros == NONE || lastMicros - lastCellMicros >= intervalMicros) {
-      countEmpty(moments - lastMoment, skipped);
+      countEmpty(moments - lastMoment, skippedPlaceholder);
     }
     if (lastValueMicros != NONE) {
       // If a vital sign's values stop before the person's last row, `dataGaps` reports that period,
       // but it is not counted in `gaps` here.
-      dataGaps.gap(lastValueMicros + intervalMicros, lastMicros, intervalMicros, false);
-      dataGaps.lastValue(lastValueMicros, lastValue, Long.MAX_VALUE);
+      dataGaps.addGap(lastValueMicros + intervalMicros, lastMicros, intervalMicros, false);
+      dataGaps.addValueBeforeGap(lastValueMicros, lastValue, Long.MAX_VALUE);
     }
     endSection(lastMicros);
     if (chart != null) {
       chart.finish();
     }
-    return limitTracker.sign(
-        counter.channel(),
+    return limitTracker.statistics(
+        counter.statistics(),
         gaps,
         gapMicros / 1e6,
         trend.perHour(),

@@ -18,7 +18,7 @@ record SignTables(
     Timeline timeline,
     long windowMicros,
     Optional<Double> gapSeconds,
-    double leastEpisodeSeconds,
+    double minEpisodeSeconds,
     int spo2Scale,
     Template.Setting setting,
     boolean news2,
@@ -62,7 +62,7 @@ record SignTables(
   }
 
   /// Creates the same settings, but with output files that are discarded.
-  static SignTables unwritten(String name, Template template, Timeline timeline) {
+  static SignTables discardingOutput(String name, Template template, Timeline timeline) {
     var nowhere = new CsvWriter(OutputStream.nullOutputStream());
     return of(name, template, timeline, nowhere, nowhere, nowhere);
   }
@@ -91,7 +91,7 @@ record SignTables(
   }
 
   /// Begins a row with the person, channel and start time, which all three tables have.
-  CsvWriter row(CsvWriter table, String person, Column column, long fromMicros) {
+  CsvWriter beginRow(CsvWriter table, String person, Column column, long fromMicros) {
     return table.text(person).text(column.name()).text(timeline.text().apply(fromMicros));
   }
 

@@ -39,32 +39,34 @@ record Threshold(double level, double seconds, Severity severity) {
     List<Threshold> published =
         parameter == null || (!tables.news2() && DEPEND_ON_AGE.contains(parameter))
             ? List.of()
-            : side < 0 ? under(parameter, tables.setting()) : over(parameter, tables.setting());
+            : side < 0
+                ? lowerThresholds(parameter, tables.setting())
+                : upperThresholds(parameter, tables.setting());
     if (published.isEmpty()) {
       double step = side * DEFAULT_MARGIN * Math.abs(limit);
       return List.of(
           new Threshold(limit + step, 60, MODERATE), new Threshold(limit + 2 * step, 60, SEVERE));
     }
-    boolean lenient = isLenient(column, side);
+    boolean lenient = hasWiderLimitThanStandard(column, side);
     double nearest =
         parameter == Column.Parameter.SPO2 && tables.spo2Scale() == 2 ? Math.min(limit, 84) : limit;
     return published.stream()
-        .map(one -> one.at(inUnit(column, one.level)))
+        .map(one -> one.withLevel(inUnit(column, one.level)))
         .map(one ->
             (lenient || nearest != limit) && side * (nearest - one.level) > 0
-                ? one.at(nearest)
+                ? one.withLevel(nearest)
                 : one)
         .toList();
   }
 
   /// Whether a parameter of NEWS2 has a wider limit than in the standard template, or none.
-  static boolean isLenient(Column column, int side) {
+  static boolean hasWiderLimitThanStandard(Column column, int side) {
     double limit =
         (side < 0 ? column.low() : column.high()).orElse(side * Double.POSITIVE_INFINITY);
     return BuiltIn.STANDARD.columns().stream()
         .filter(standard -> standard.news2().equals(column.news2()))
         .flatMap(standard -> (side < 0 ? standard.low() : standard.high()).stream())
-        .anyMatch(usual -> side * (limit - inUnit(column, usual)) > 1e-3);
+        .anyMatch(standardLimit -> side * (limit - inUnit(column, standardLimit)) > 1e-3);
   }
 
   /// Whether a value would reach a threshold if it lasted for `seconds`.
@@ -80,11 +82,12 @@ record Threshold(double level, double seconds, Severity severity) {
     return News2.isFahrenheit(column) ? SignTables.rounded(level * 1.8 + 32) : level;
   }
 
-  private Threshold at(double other) {
+  private Threshold withLevel(double other) {
     return new Threshold(other, seconds, severity);
   }
 
-  private static List<Threshold> under(Column.Parameter parameter, Template.Setting setting) {
+  private static List<Threshold> lowerThresholds(
+      Column.Parameter parameter, Template.Setting setting) {
     return switch (parameter) {
       case SPO2 ->
           List.of(
@@ -111,7 +114,8 @@ record Threshold(double level, double seconds, Severity severity) {
     };
   }
 
-  private static List<Threshold> over(Column.Parameter parameter, Template.Setting setting) {
+  private static List<Threshold> upperThresholds(
+      Column.Parameter parameter, Template.Setting setting) {
     return switch (parameter) {
       case PULSE ->
           setting == Template.Setting.DAILY_LIFE

@@ -10,7 +10,7 @@ import java.util.function.LongFunction;
 /// @param text formats a time for a CSV file
 public record Timeline(long originMicros, LongFunction<String> text) {
   /// Writes a time that is given in seconds after the origin.
-  public String at(double seconds) {
+  public String formatSeconds(double seconds) {
     return text.apply(originMicros + Math.round(seconds * 1e6));
   }
 

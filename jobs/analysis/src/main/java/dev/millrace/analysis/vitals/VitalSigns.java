@@ -36,7 +36,7 @@ public final class VitalSigns implements Algorithm {
 
   private final List<Column> columns;
   private final int[] signs;
-  private final boolean[] isSign;
+  private final boolean[] isVitalSign;
 
   /// Marks the fields that have a valid range. Only these are checked for frozen values, because
   /// other columns, such as a counter, may keep changing.
@@ -79,8 +79,8 @@ public final class VitalSigns implements Algorithm {
       throws IOException {
     this.columns = table.all();
     this.signs = table.signs().stream().mapToInt(field -> field).toArray();
-    this.isSign = new boolean[columns.size()];
-    table.signs().forEach(field -> isSign[field] = true);
+    this.isVitalSign = new boolean[columns.size()];
+    table.signs().forEach(field -> isVitalSign[field] = true);
     this.hasRange = new boolean[columns.size()];
     table.signs().forEach(field -> hasRange[field] = columns.get(field).min().isPresent());
     this.frozen = new FrozenValues(columns.size());
@@ -114,7 +114,7 @@ public final class VitalSigns implements Algorithm {
       if (!hasRange[field]) {
         texts.add(lastMicros, cells, i);
       }
-      if (isSign[field]) {
+      if (isVitalSign[field]) {
         SignSeries signSeries = series(observation.person(), field);
         double value = cells.value(i);
         boolean droppedZero = Double.isNaN(value) && cells.number(i) == 0;
@@ -153,9 +153,9 @@ public final class VitalSigns implements Algorithm {
       for (int i = 0; i < rows.width() && to > from; i++) {
         SignSeries signSeries = series[rows.field(i)];
         to =
-            signSeries == null || texts.isSupply(rows.field(i))
+            signSeries == null || texts.isOxygenSupply(rows.field(i))
                 ? from
-                : signSeries.endOfSteady(moments, rows, i, from, to);
+                : signSeries.endOfSteadyRows(moments, rows, i, from, to);
       }
       if (to > from) {
         addColumns(name, rows, from, to);
@@ -176,7 +176,7 @@ public final class VitalSigns implements Algorithm {
     for (int i = 0; i < rows.width(); i++) {
       int field = rows.field(i);
       slice.load(rows, from, i);
-      rise += combined.highestRise(field, slice);
+      rise += combined.maxPointsIncrease(field, slice);
       zeros.addAll(field, slice);
       grid.addAll(field, slice);
       series(name, field).addAll(slice);
@@ -235,19 +235,19 @@ public final class VitalSigns implements Algorithm {
     if (name == null) {
       return;
     }
-    Map<String, Report.Sign> figures = new LinkedHashMap<>();
+    Map<String, Report.Sign> statistics = new LinkedHashMap<>();
     List<Report.Zeros> zeroStretches = new ArrayList<>(zeros.finish());
     long interval = 0;
     for (int field : signs) {
       Column column = columns.get(field);
       if (series[field] == null && (!wide || (!name.isEmpty() && column.min().isEmpty()))) {
         if (wide) {
-          findings.channel(column.name(), column.unit().orElse("")).missing(moments);
+          findings.channel(column.name(), column.unit().orElse("")).countMissing(moments);
         }
         continue;
       }
       SignSeries signSeries = series(name, field);
-      figures.put(column.name(), finish(name, field, signSeries));
+      statistics.put(column.name(), finish(name, field, signSeries));
       signSeries.finishZeros().ifPresent(zeroStretches::add);
       interval =
           interval == 0
@@ -255,7 +255,7 @@ public final class VitalSigns implements Algorithm {
               ? signSeries.intervalMicros()
               : interval;
     }
-    seriesCount += Math.max(1, figures.size());
+    seriesCount += Math.max(1, statistics.size());
     if (seriesCount > MAX_SERIES) {
       throw new UnreadableTableException(
           tables.file(),
@@ -263,10 +263,10 @@ public final class VitalSigns implements Algorithm {
           "split it, or check which columns identify a person");
     }
     grid.flush();
-    findings.person(
+    findings.addPerson(
         new Report.Person(
             name,
-            figures,
+            statistics,
             news2 == null ? Optional.empty() : Optional.of(news2.endPerson()),
             Optional.of(tables.timeline().text().apply(firstMicros)),
             Optional.of(tables.timeline().text().apply(latestMicros)),
@@ -274,10 +274,10 @@ public final class VitalSigns implements Algorithm {
             frozen.finish(tables.timeline(), lastMicros),
             List.copyOf(zeroStretches),
             combined.endPerson(),
-            texts.oxygen(),
-            texts.notes(),
+            texts.highestOxygenFlow(),
+            texts.noteColumnsWithoutAlarm(),
             texts.alarm(),
-            texts.supplies()));
+            texts.oxygenSupplyColumns()));
     Arrays.fill(series, null);
     chartFiles.clear();
     person = null;
@@ -291,7 +291,7 @@ public final class VitalSigns implements Algorithm {
     String file = chartFiles.get(field);
     if (file != null) {
       Timeline time = tables.timeline();
-      findings.chart(
+      findings.addChart(
           new Report.Chart(
               file,
               name,

@@ -68,7 +68,7 @@ final class Windows {
       sum += values[i];
     }
     CsvWriter row =
-        tables.row(tables.windows(), person, column, windowIndex * tables.windowMicros());
+        tables.beginRow(tables.windows(), person, column, windowIndex * tables.windowMicros());
     row.number(count).number(values[0]).number(values[count - 1]);
     row.number(SignTables.rounded(sum / count));
     for (double share : PERCENTILES) {
@@ -81,25 +81,25 @@ final class Windows {
   /// Sorts the window with a counting sort if possible, and returns whether it did. Most signs have
   /// few distinct values with at most one decimal.
   private boolean sortByCounting() {
-    int least = Integer.MAX_VALUE;
-    int most = Integer.MIN_VALUE;
+    int minTenths = Integer.MAX_VALUE;
+    int maxTenths = Integer.MIN_VALUE;
     for (int i = 0; i < count; i++) {
       int tenths = (int) (values[i] * 10 + 0.5);
       if (tenths / 10.0 != values[i]) {
         return false;
       }
-      least = Math.min(least, tenths);
-      most = Math.max(most, tenths);
+      minTenths = Math.min(minTenths, tenths);
+      maxTenths = Math.max(maxTenths, tenths);
     }
-    if ((long) most - least > 4L * count) {
+    if ((long) maxTenths - minTenths > 4L * count) {
       return false;
     }
-    int[] counts = new int[most - least + 1];
+    int[] counts = new int[maxTenths - minTenths + 1];
     for (int i = 0; i < count; i++) {
-      counts[(int) (values[i] * 10 + 0.5) - least]++;
+      counts[(int) (values[i] * 10 + 0.5) - minTenths]++;
     }
     for (int i = 0, at = 0; i < counts.length; at += counts[i++]) {
-      Arrays.fill(values, at, at + counts[i], (least + i) / 10.0);
+      Arrays.fill(values, at, at + counts[i], (minTenths + i) / 10.0);
     }
     return true;
   }

@@ -27,7 +27,7 @@ final class ZeroReadings {
   private static final long MAX_LOOSE_PROBE_MICROS = 330 * SECOND;
 
   /// The time constant of the exponential moving average that gives each vital sign's baseline.
-  private static final double USUAL_MICROS = 10.0 * MINUTE;
+  private static final double BASELINE_MICROS = 10.0 * MINUTE;
 
   private final SignTables tables;
   private final @Nullable Sensor[] byField;
@@ -39,7 +39,7 @@ final class ZeroReadings {
     final Column column;
     final Column.Parameter parameter;
     double value = Double.NaN;
-    double usual = Double.NaN;
+    double baseline = Double.NaN;
     long cellMicros = NONE;
     long stepMicros;
     long valuesInARow;
@@ -59,8 +59,8 @@ final class ZeroReadings {
     boolean probeOff;
     boolean noBackupSensor;
     boolean noOtherSensorAlive;
-    boolean besideFailure;
-    long besideAbnormalMicros;
+    boolean otherVitalSignFailing;
+    long otherVitalSignAbnormalMicros;
 
     Sensor(Column column) {
       this.column = column;
@@ -89,16 +89,16 @@ final class ZeroReadings {
       noBackupSensor = false;
       probeOff = false;
       noOtherSensorAlive = followsValues;
-      besideFailure = false;
-      besideAbnormalMicros = 0;
+      otherVitalSignFailing = false;
+      otherVitalSignAbnormalMicros = 0;
     }
 
     /// Records whether a vital sign is failing around these zeros. A single value between zeros is
     /// ignored as noise from a loose lead.
-    void noteFailureOf(Sensor sign) {
-      if (!critical && sign.valuesInARow > 1 && sign.isFailing()) {
+    void noteFailureOf(Sensor sensor) {
+      if (!critical && sensor.valuesInARow > 1 && sensor.isFailing()) {
         worsened = true;
-        critical = sign.isAbnormal();
+        critical = sensor.isAbnormal();
       }
     }
 
@@ -117,9 +117,9 @@ final class ZeroReadings {
           switch (parameter) {
             case PULSE ->
                 value < (tables.setting() == Template.Setting.WARD ? 55 : 45)
-                    && value < 0.75 * usual;
-            case SPO2 -> value < 93 && value < usual - 4;
-            case SYSTOLIC -> value < 90 && value < 0.8 * usual;
+                    && value < 0.75 * baseline;
+            case SPO2 -> value < 93 && value < baseline - 4;
+            case SYSTOLIC -> value < 90 && value < 0.8 * baseline;
             case RESPIRATION, OXYGEN, CONSCIOUSNESS, TEMPERATURE -> false;
           };
       return fallen
@@ -153,12 +153,12 @@ final class ZeroReadings {
     }
     long step = sensor.cellMicros == NONE ? 0 : Math.max(0, micros - sensor.cellMicros);
     if (value != 0) {
-      sensor.usual =
+      sensor.baseline =
           Double.isNaN(sensor.value)
               ? value
-              : sensor.usual
-                  + (sensor.value - sensor.usual)
-                      * (step < USUAL_MICROS ? step * (1 / USUAL_MICROS) : 1);
+              : sensor.baseline
+                  + (sensor.value - sensor.baseline)
+                      * (step < BASELINE_MICROS ? step * (1 / BASELINE_MICROS) : 1);
       sensor.value = value;
       if (sensor.isZero()) {
         end(sensor, false);
@@ -187,12 +187,13 @@ final class ZeroReadings {
       return;
     }
     add(field, slice.micros(0), slice.values[0]);
-    double weight = slice.stepMicros < USUAL_MICROS ? slice.stepMicros * (1 / USUAL_MICROS) : 1;
-    double usual = sensor.usual;
+    double weight =
+        slice.stepMicros < BASELINE_MICROS ? slice.stepMicros * (1 / BASELINE_MICROS) : 1;
+    double baseline = sensor.baseline;
     for (int i = 1; i < slice.count; i++) {
-      usual += (slice.values[i - 1] - usual) * weight;
+      baseline += (slice.values[i - 1] - baseline) * weight;
     }
-    sensor.usual = usual;
+    sensor.baseline = baseline;
     sensor.value = slice.last();
     sensor.valuesInARow += slice.count - 1;
     sensor.continuous |= sensor.valuesInARow > 1;
@@ -204,38 +205,42 @@ final class ZeroReadings {
   /// same time have been added.
   void endMoment() {
     for (int i = 0; sensorsAtZero > 0 && i < sensors.size(); i++) {
-      Sensor own = sensors.get(i);
-      if (own.isZero() && !any(own.parameter, Sensor::isAlive)) {
-        own.noBackupSensor = true;
-        if (shouldReportContinuously(own) && nowMicros - own.zeroMicros <= USUAL_MICROS) {
-          compare(own);
+      Sensor zeroSensor = sensors.get(i);
+      if (zeroSensor.isZero() && !anySensor(zeroSensor.parameter, Sensor::isAlive)) {
+        zeroSensor.noBackupSensor = true;
+        if (shouldReportContinuously(zeroSensor)
+            && nowMicros - zeroSensor.zeroMicros <= BASELINE_MICROS) {
+          compareWithOtherSensors(zeroSensor);
         }
       }
     }
   }
 
-  private void compare(Sensor own) {
+  private void compareWithOtherSensors(Sensor zeroSensor) {
     Predicate<Sensor> stopped =
-        other -> other.isZero() && Math.abs(other.zeroMicros - own.zeroMicros) <= MAX_LOOSE_MICROS;
+        other ->
+            other.isZero()
+                && Math.abs(other.zeroMicros - zeroSensor.zeroMicros) <= MAX_LOOSE_MICROS;
     // A single loose sensor can't explain losing both saturation and breathing while every pulse
     // continues.
     boolean apnoea =
-        own.parameter == Column.Parameter.SPO2
-            && any(Column.Parameter.RESPIRATION, stopped.and(other -> other.followsValues))
-            && any(Column.Parameter.PULSE, Sensor::isAlive)
-            && !any(Column.Parameter.PULSE, stopped);
-    own.noSignOfLife |= apnoea;
+        zeroSensor.parameter == Column.Parameter.SPO2
+            && anySensor(Column.Parameter.RESPIRATION, stopped.and(other -> other.followsValues))
+            && anySensor(Column.Parameter.PULSE, Sensor::isAlive)
+            && !anySensor(Column.Parameter.PULSE, stopped);
+    zeroSensor.noSignOfLife |= apnoea;
     boolean abnormal = apnoea;
     for (Sensor other : sensors) {
-      own.noOtherSensorAlive &= !other.isAlive();
+      zeroSensor.noOtherSensorAlive &= !other.isAlive();
       if (other.isAlive() && other.isAbnormal()) {
         abnormal = true;
-        own.besideFailure = own.besideFailure || other.isFailing();
+        zeroSensor.otherVitalSignFailing = zeroSensor.otherVitalSignFailing || other.isFailing();
       }
     }
-    own.besideAbnormalMicros += abnormal && own.cellMicros == nowMicros ? own.stepMicros : 0;
-    if (own.parameter == Column.Parameter.PULSE) {
-      comparePulse(own, stopped);
+    zeroSensor.otherVitalSignAbnormalMicros +=
+        abnormal && zeroSensor.cellMicros == nowMicros ? zeroSensor.stepMicros : 0;
+    if (zeroSensor.parameter == Column.Parameter.PULSE) {
+      comparePulse(zeroSensor, stopped);
     }
   }
 
@@ -245,15 +250,16 @@ final class ZeroReadings {
         pulse.noteFailureOf(other);
       }
     }
-    boolean noPressure = any(Column.Parameter.SYSTOLIC, stopped.and(other -> other.followsValues));
+    boolean noPressure =
+        anySensor(Column.Parameter.SYSTOLIC, stopped.and(other -> other.followsValues));
     pulse.pressureStopped |= noPressure;
-    pulse.probeOff |= any(Column.Parameter.SPO2, stopped);
+    pulse.probeOff |= anySensor(Column.Parameter.SPO2, stopped);
     pulse.noSignOfLife |=
-        !any(Column.Parameter.SPO2, Sensor::isAlive)
-            && (any(Column.Parameter.RESPIRATION, stopped) || noPressure);
+        !anySensor(Column.Parameter.SPO2, Sensor::isAlive)
+            && (anySensor(Column.Parameter.RESPIRATION, stopped) || noPressure);
   }
 
-  private boolean any(Column.Parameter parameter, Predicate<Sensor> test) {
+  private boolean anySensor(Column.Parameter parameter, Predicate<Sensor> test) {
     for (Sensor sensor : sensors) {
       if (sensor.parameter == parameter && test.test(sensor)) {
         return true;
@@ -307,8 +313,8 @@ final class ZeroReadings {
         && tables.setting() == Template.Setting.WARD) {
       return Report.Zeros.Context.ONLY_SIGN_STOPS;
     }
-    if (sensor.besideAbnormalMicros >= MINUTE) {
-      return sensor.besideFailure
+    if (sensor.otherVitalSignAbnormalMicros >= MINUTE) {
+      return sensor.otherVitalSignFailing
           ? Report.Zeros.Context.BESIDE_FAILING_SIGN
           : Report.Zeros.Context.BESIDE_ABNORMAL_SIGN;
     }
@@ -336,7 +342,8 @@ final class ZeroReadings {
       return MAX_LOOSE_PROBE_MICROS;
     }
     boolean hasPulse =
-        any(Column.Parameter.PULSE, Sensor::isAlive) || any(Column.Parameter.SPO2, Sensor::isAlive);
+        anySensor(Column.Parameter.PULSE, Sensor::isAlive)
+            || anySensor(Column.Parameter.SPO2, Sensor::isAlive);
     return atEndOfRecording && !hasPulse && tables.setting() == Template.Setting.WARD
         ? MINUTE
         : MAX_LOOSE_MICROS;

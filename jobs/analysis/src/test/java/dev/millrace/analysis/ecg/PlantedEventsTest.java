@@ -29,7 +29,7 @@ final class PlantedEventsTest {
   private static final double HERTZ = 125;
   private static final List<Template> TEMPLATES =
       Stream.of("daily-life", "standard", "sleep", "vitals", "ecg")
-          .map(name -> BuiltIn.named(name).orElseThrow())
+          .map(name -> BuiltIn.findByName(name).orElseThrow())
           .toList();
 
   /// With seed 13, a wave of noise resembles a beat.

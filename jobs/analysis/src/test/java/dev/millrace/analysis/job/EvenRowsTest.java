@@ -28,7 +28,7 @@ final class EvenRowsTest {
   @MethodSource("seeds")
   void columnsAndSingleRowsGiveTheSameFiles(long seed) {
     List<String> rows = rows(new SplittableRandom(seed), seed % 4 != 3);
-    Template template = BuiltIn.named(seed % 3 == 0 ? "daily-life" : "standard").orElseThrow();
+    Template template = BuiltIn.findByName(seed % 3 == 0 ? "daily-life" : "standard").orElseThrow();
     String header = "Time,Patient,HR," + (seed % 2 == 0 ? "PULSE" : "BPSys") + ",RESP,SpO2\n";
     Result together =
         Result.of(

@@ -306,7 +306,7 @@ final class ExportShapesTest {
             "out/a/charts/0.levels"),
         path -> Recording.of(List.of(Source.of(path, "MSH|^~".getBytes(UTF_8)))));
 
-    assertThat(recordings.found()).map(Recordings.Found::name).containsExactly("a");
+    assertThat(recordings.list()).map(Recordings.Found::name).containsExactly("a");
     assertThat(recordings.leftOut())
         .containsOnlyKeys("b.hl7", "c.doc")
         .containsValue("Millrace does not read HL7 version 2");
@@ -318,8 +318,8 @@ final class ExportShapesTest {
         TemplateJson.parse(
             TemplateJson.compact(
                 BuiltIn.STANDARD
-                    .answer(new FileAnswer("bed*.csv", "clock.rate", "2"))
-                    .answer(new FileAnswer("icu/bed1.csv", "clock.rate", "3"))));
+                    .withAnswer(new FileAnswer("bed*.csv", "clock.rate", "2"))
+                    .withAnswer(new FileAnswer("icu/bed1.csv", "clock.rate", "3"))));
 
     assertThat(
             Stream.of("/w/bed1.csv", "/icu/bed1.csv", "/nicu/bed1.csv", "/beds/a.csv")

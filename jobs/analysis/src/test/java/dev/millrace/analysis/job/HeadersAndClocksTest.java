@@ -120,9 +120,9 @@ final class HeadersAndClocksTest {
     Recording file = Recording.of(List.of(Source.of("v.csv", "".getBytes(UTF_8))));
     recordings.add("/data/ward/bed1/v.csv", "v.csv", file);
     recordings.add("/data/ward/bed12/v.csv", "v.csv", file);
-    assertThat(recordings.found())
+    assertThat(recordings.list())
         .map(Recordings.Found::name)
         .containsExactly("bed1/v.csv", "bed12/v.csv");
-    assertThat(Recordings.isMain("old.xls")).isTrue();
+    assertThat(Recordings.isMainFile("old.xls")).isTrue();
   }
 }

@@ -58,14 +58,15 @@ final class OptionalLimitsTest {
       Severity severity,
       String headline) {
     Assessment found =
-        analyse(BuiltIn.named(template).orElseThrow(), header, usual, other, 3).assessment();
+        analyse(BuiltIn.findByName(template).orElseThrow(), header, usual, other, 3).assessment();
     assertThat(found.headline()).startsWith(headline);
     assertThat(found.severity().orElse(null)).isEqualTo(severity);
   }
 
   @Test
   void anAnswerAddsTheLimitsToAnyTemplate() {
-    Template template = BuiltIn.named("infant").orElseThrow().answer("columns.sugar", "Glucose");
+    Template template =
+        BuiltIn.findByName("infant").orElseThrow().withAnswer("columns.sugar", "Glucose");
     assertThat(analyse(template, "sugar", "100", "45", 3).assessment().headline())
         .startsWith("Glucose under 70");
   }
@@ -73,9 +74,9 @@ final class OptionalLimitsTest {
   @ParameterizedTest
   @ValueSource(strings = {"extended", "infant", "toddler", "preschool", "school-age"})
   void aNewTemplateLeavesItsNameFreeAndTravelsAsJson(String name) {
-    Template template = BuiltIn.named(name).orElseThrow();
+    Template template = BuiltIn.findByName(name).orElseThrow();
     assertThat(BuiltIn.isReserved(name)).isFalse();
-    assertThat(TemplateJson.parse(TemplateJson.argument(template))).isEqualTo(template);
+    assertThat(TemplateJson.parse(TemplateJson.toJobArgument(template))).isEqualTo(template);
   }
 
   @ParameterizedTest
@@ -84,6 +85,7 @@ final class OptionalLimitsTest {
     Result result = analyse(BuiltIn.STANDARD, "HR", "70", "105", minutes);
     Report.Sign sign = result.sign("HR");
     assertThat(result.assessment().findings().getFirst().severity()).isEqualTo(severity);
-    assertThat(sign.asJudged(sign.worstEpisodes().getFirst()).severity()).isEqualTo(severity);
+    assertThat(sign.withFindingSeverity(sign.worstEpisodes().getFirst()).severity())
+        .isEqualTo(severity);
   }
 }

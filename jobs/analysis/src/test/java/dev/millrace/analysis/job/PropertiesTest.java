@@ -60,7 +60,7 @@ final class PropertiesTest {
           step,
           from,
           length,
-          BuiltIn.named(List.of("standard", "sleep", "daily-life").get((int) (seed / 3 % 3)))
+          BuiltIn.findByName(List.of("standard", "sleep", "daily-life").get((int) (seed / 3 % 3)))
               .orElseThrow());
     }
 
@@ -354,13 +354,14 @@ final class PropertiesTest {
     String table = "Time,HR\n" + lines(720, i -> at(10L * i) + "," + rate.apply(i));
     return rank(
         Result.of(
-            Source.of("in.csv", table.getBytes(UTF_8)), BuiltIn.named(template).orElseThrow()));
+            Source.of("in.csv", table.getBytes(UTF_8)),
+            BuiltIn.findByName(template).orElseThrow()));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"standard", "vitals", "sleep", "daily-life"})
   void aLongerEventIsNeverMilderUpToTheWholeDay(String name) {
-    Template template = BuiltIn.named(name).orElseThrow();
+    Template template = BuiltIn.findByName(name).orElseThrow();
     for (String ill : List.of("35,15", "108,15", "133,15", "190,15", "72,33")) {
       int before = GREEN;
       for (int rows : List.of(1, 10, 120, 1000, 2880)) {

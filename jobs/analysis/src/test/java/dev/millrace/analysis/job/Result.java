@@ -40,7 +40,7 @@ record Result(Report report, Map<String, String> files) {
   static Result of(byte[] content, String... answers) {
     Template template = BuiltIn.STANDARD;
     for (String answer : answers) {
-      template = template.answer(answer.split("=", 2)[0], answer.split("=", 2)[1]);
+      template = template.withAnswer(answer.split("=", 2)[0], answer.split("=", 2)[1]);
     }
     return of(Source.of("in.csv", content), template);
   }

@@ -26,7 +26,7 @@ final class SlotsTest {
                         ? "lost"
                         : i % 29_000 + ",p" + i % 2 + "," + i % 131 + "," + (85 + i / 7 % 17));
     Source file = Source.of("in.csv", text.getBytes(UTF_8));
-    Template template = BuiltIn.STANDARD.answer("duplicates.conflict", conflict);
+    Template template = BuiltIn.STANDARD.withAnswer("duplicates.conflict", conflict);
     var assisted = new AtomicInteger();
     Result result;
     try (ExecutorService slots = Executors.newFixedThreadPool(3)) {

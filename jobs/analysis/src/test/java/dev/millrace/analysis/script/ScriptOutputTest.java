@@ -79,7 +79,7 @@ final class ScriptOutputTest {
     "algorithm.environment, mr://lab/env, add algorithm.script"
   })
   void aTemplateNamesAStoredScript(String setting, String value, String remedy) {
-    assertThatThrownBy(() -> TemplateScript.of(BuiltIn.STANDARD.answer(setting, value)))
+    assertThatThrownBy(() -> TemplateScript.of(BuiltIn.STANDARD.withAnswer(setting, value)))
         .hasMessageContaining(remedy);
   }
 }

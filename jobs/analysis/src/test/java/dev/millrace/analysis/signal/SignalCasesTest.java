@@ -48,7 +48,8 @@ final class SignalCasesTest {
   @Test
   void readsBdfAndGivesBeatsTheirClockTimes() throws IOException {
     Analysed result =
-        Analysed.of(BuiltIn.STANDARD.answer("algorithm.cleaned", "false"), resource("biosemi.bdf"));
+        Analysed.of(
+            BuiltIn.STANDARD.withAnswer("algorithm.cleaned", "false"), resource("biosemi.bdf"));
     assertThat(result.report().kept()).isEqualTo(2000);
     assertThat(result.lines("beats.csv"))
         .hasSize(13)

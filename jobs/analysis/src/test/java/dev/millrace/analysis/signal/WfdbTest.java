@@ -112,7 +112,7 @@ final class WfdbTest {
     assertThat(result.lines("cleaned.csv"))
         .containsExactly("Time [s],A [u],B [u]", "0,,0.5", "0.05,,1", "1.1,4,3");
     assertThat(result.report().warnings()).isEmpty();
-    assertThat(Signals.parts(Recording.of(List.of(files))))
+    assertThat(Signals.companionFileNames(Recording.of(List.of(files))))
         .containsExactly("layout.hea", "one.hea", "one.dat", "two.hea", "two.dat");
   }
 

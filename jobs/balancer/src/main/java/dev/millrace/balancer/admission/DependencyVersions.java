@@ -26,65 +26,68 @@ final class DependencyVersions {
   /// Returns the program with all of these files pinned.
   ///
   /// @throws MillraceException NO_SUCH_BUCKET, NO_SUCH_KEY; INVALID_ARGUMENT for too many files
-  static Program pin(Program named, Catalog catalog, InputVersionCache found) {
-    ProgramSettings settings = named.settings();
-    Optional<ObjectRef> archive = settings.environmentArchive().map(it -> exact(it, catalog));
-    return pinFiles(named.with(settings.withEnvironmentArchive(archive)), catalog, found);
+  static Program pin(Program program, Catalog catalog, InputVersionCache versionCache) {
+    ProgramSettings settings = program.settings();
+    Optional<ObjectRef> archive = settings.environmentArchive().map(it -> pinArchive(it, catalog));
+    return pinFiles(program.with(settings.withEnvironmentArchive(archive)), catalog, versionCache);
   }
 
   /// Resolves an environment archive to an exact version. The lookup is needed even if a version
   /// was specified, because a worker finds its cached copy by version id alone, while permissions
   /// were checked for the key.
-  private static ObjectRef exact(ObjectRef archive, Catalog catalog) {
+  private static ObjectRef pinArchive(ObjectRef archive, Catalog catalog) {
     return ObjectRef.of(JobSources.environment(catalog, archive));
   }
 
-  private static Program pinFiles(Program program, Catalog catalog, InputVersionCache found) {
+  private static Program pinFiles(
+      Program program, Catalog catalog, InputVersionCache versionCache) {
     if (program.settings().with().isEmpty()) {
       return program;
     }
     List<WithFiles> pinned = new ArrayList<>();
     int count = 0;
-    for (WithFiles named : program.settings().with()) {
+    for (WithFiles option : program.settings().with()) {
       List<ObjectRef> versions =
-          named.versions().isEmpty() ? current(named, catalog, found) : named.versions();
+          option.versions().isEmpty()
+              ? listCurrentVersions(option, catalog, versionCache)
+              : option.versions();
       count += versions.size();
       if (count > WithFiles.MOST_FILES) {
         throw MillraceException.invalid(
             "%s: a job can mount at most %s files: specify a smaller folder, or store the files as one archive"
-                .formatted(describeOption(named), WithFiles.MOST_FILES));
+                .formatted(describeOption(option), WithFiles.MOST_FILES));
       }
-      pinned.add(new WithFiles(named.bucket(), named.path(), versions));
+      pinned.add(new WithFiles(option.bucket(), option.path(), versions));
     }
     return program.with(program.settings().withFiles(pinned));
   }
 
   /// Lists the current versions that a `--with` option matches, stopping early if there are too
   /// many.
-  private static List<ObjectRef> current(
-      WithFiles named, Catalog catalog, InputVersionCache found) {
-    if (!named.isFolder()) {
-      ObjectRef ref = ObjectRef.current(named.bucket(), new ObjectKey(named.path()));
-      return List.of(found.remember(JobSources.with(catalog, ref)));
+  private static List<ObjectRef> listCurrentVersions(
+      WithFiles option, Catalog catalog, InputVersionCache versionCache) {
+    if (!option.isFolder()) {
+      ObjectRef ref = ObjectRef.current(option.bucket(), new ObjectKey(option.path()));
+      return List.of(versionCache.recordIfSymlink(JobSources.withFile(catalog, ref)));
     }
     List<ObjectRef> versions = new ArrayList<>();
-    ListRequest first = ListRequest.all(named.bucket(), named.path());
+    ListRequest first = ListRequest.all(option.bucket(), option.path());
     for (Optional<ListRequest> next = Optional.of(first);
         next.isPresent() && versions.size() <= WithFiles.MOST_FILES; ) {
       ListPage page = catalog.query(new CatalogQuery.ListObjects(next.get()));
       page.entries().stream()
           .filter(file -> !file.key().value().endsWith("/")) // folder markers
-          .map(file -> found.remember(file.in(named.bucket()), file.file()))
+          .map(file -> versionCache.recordIfSymlink(file.in(option.bucket()), file.file()))
           .forEach(versions::add);
       next = page.next().map(first::from);
     }
     if (versions.isEmpty()) {
-      throw NotFoundErrors.prefix(describeOption(named), named.bucket());
+      throw NotFoundErrors.prefix(describeOption(option), option.bucket());
     }
     return versions;
   }
 
-  private static String describeOption(WithFiles named) {
-    return "--with " + Text.printable(named.name());
+  private static String describeOption(WithFiles option) {
+    return "--with " + Text.printable(option.name());
   }
 }

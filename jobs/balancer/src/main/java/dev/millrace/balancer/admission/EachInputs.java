@@ -132,7 +132,8 @@ final class EachInputs {
 
   private Optional<ObjectRef> current(ObjectRef name) {
     return Failures.emptyOn(
-        ErrorCode.NO_SUCH_KEY, () -> validated.found().remember(JobSources.input(catalog, name)));
+        ErrorCode.NO_SUCH_KEY,
+        () -> validated.versionCache().recordIfSymlink(JobSources.input(catalog, name)));
   }
 
   /// Returns the input groups in order, keyed by their output paths.
@@ -145,7 +146,7 @@ final class EachInputs {
       String output = EachNames.output(validated.program(), group.label());
       ObjectKey outputKey = FileNames.key(validated.key(), output);
       if (isInput(validated.bucket(), outputKey)
-          || selects(validated.bucket(), outputKey + (outputsAreFolders ? "/" : ""))) {
+          || matchesInputPrefix(validated.bucket(), outputKey + (outputsAreFolders ? "/" : ""))) {
         throw invalid(
             output,
             "this job would also read the output as an input: choose an output outside the inputs");
@@ -162,7 +163,7 @@ final class EachInputs {
   }
 
   /// The labels of the files that are neither main inputs nor companions.
-  Set<String> unmatched() {
+  Set<String> unmatchedLabels() {
     Set<String> rest = new HashSet<>(byLabel.keySet());
     groups.stream().flatMap(this::labels).forEach(rest::remove);
     return rest;
@@ -185,10 +186,10 @@ final class EachInputs {
             !localPaths.contains(path) && localFolders.stream().anyMatch(it -> it.selects(path)))
         .orElseGet(() ->
             !isInput(earlier.bucket(), earlier.key())
-                && selects(earlier.bucket(), earlier.key().value()));
+                && matchesInputPrefix(earlier.bucket(), earlier.key().value()));
   }
 
-  private boolean selects(BucketName bucket, String key) {
+  private boolean matchesInputPrefix(BucketName bucket, String key) {
     return prefixes.stream().anyMatch(prefix -> prefix.selects(bucket, key));
   }
 

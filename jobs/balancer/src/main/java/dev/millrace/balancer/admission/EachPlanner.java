@@ -84,8 +84,8 @@ public final class EachPlanner {
     boolean prune = request.orphans().prune();
     List<ObjectRef> pruned =
         prune ? orphans.stream().flatMap(set -> set.files().stream()).toList() : List.of();
-    Set<String> unmatched = inputs.unmatched();
-    requirePrefixes(validated, orphans);
+    Set<String> unmatched = inputs.unmatchedLabels();
+    rejectEmptyPrefixes(validated, orphans);
     if (inputsByOutput.isEmpty() && !unmatched.isEmpty() && pruned.isEmpty()) {
       throw noMatch(unmatched);
     }
@@ -128,11 +128,11 @@ public final class EachPlanner {
 
   /// Rejects a prefix that matches no files as a probable typo, unless stored outputs show that it
   /// used to match some.
-  private static void requirePrefixes(ValidatedRequest validated, List<OutputSet> pruned) {
+  private static void rejectEmptyPrefixes(ValidatedRequest validated, List<OutputSet> orphans) {
     for (InputParts.Part part : validated.inputs().parts()) {
       if (part instanceof InputParts.Prefixed(PrefixInput prefix, _, List<ObjectRef> refs)
           && refs.isEmpty()
-          && pruned.stream()
+          && orphans.stream()
               .map(set -> set.source().main())
               .noneMatch(gone -> prefix.selects(gone.bucket(), gone.key().value()))) {
         throw Prefixes.noMatchError(prefix);
@@ -245,7 +245,7 @@ public final class EachPlanner {
                 reusableByJob.computeIfAbsent(
                     set.writer().id(), _ -> isReusableFor(set.writer(), validated)))
             .filter(set ->
-                !anyLost || set.files().stream().noneMatch(file -> losses.affect(file, catalog)))
+                !anyLost || set.files().stream().noneMatch(file -> losses.anyLostIn(file, catalog)))
             .toList();
     return folder.completeSets(matching).map(OutputSet::path).collect(Collectors.toSet());
   }

@@ -10,11 +10,11 @@ import java.util.stream.Stream;
 
 /// Holds the size of each input of a job, and caches the inputs' storage descriptions (their chunk
 /// lists or inline contents). It caches the first description, and as many of the following as fit
-/// into [#KEPT_BYTES]. The limit is needed because small files are stored inline in the catalog, so
-/// a hundred thousand of them would fill the heap. Workers look up the remaining inputs themselves.
-/// Immutable.
+/// into [#MAX_CACHED_BYTES]. The limit is needed because small files are stored inline in the
+/// catalog, so a hundred thousand of them would fill the heap. Workers look up the remaining inputs
+/// themselves. Immutable.
 public final class InputContents {
-  static final long KEPT_BYTES = 8 * ByteUnits.MIB;
+  static final long MAX_CACHED_BYTES = 8 * ByteUnits.MIB;
 
   /// The approximate heap size of a content object. The next constant is the size of each of its
   /// extents.
@@ -24,7 +24,7 @@ public final class InputContents {
 
   private final List<Stored> cached = new ArrayList<>();
   private final List<Long> sizes = new ArrayList<>();
-  private long keptBytes;
+  private long totalWeightBytes;
 
   /// Consumes the inputs in a single pass.
   ///
@@ -34,18 +34,18 @@ public final class InputContents {
     inputs.forEachOrdered(this::add);
   }
 
-  private void add(Stored found) {
-    sizes.add(found.sizeBytes());
-    keptBytes += weightBytes(found);
-    if (cached.isEmpty() || keptBytes <= KEPT_BYTES) {
-      cached.add(found);
+  private void add(Stored stored) {
+    sizes.add(stored.sizeBytes());
+    totalWeightBytes += weightBytes(stored);
+    if (cached.isEmpty() || totalWeightBytes <= MAX_CACHED_BYTES) {
+      cached.add(stored);
     }
   }
 
   /// Estimates the heap that a stored file's description takes.
-  static long weightBytes(Stored found) {
+  static long weightBytes(Stored stored) {
     return OBJECT_BYTES
-        + switch (found.content()) {
+        + switch (stored.content()) {
           case Content.Inline inline -> inline.sealed().length();
           case Content.Chunked chunked -> (long) EXTENT_BYTES * chunked.manifest().extents().size();
         };
@@ -57,7 +57,7 @@ public final class InputContents {
   }
 
   /// Returns an input's storage description, if it is cached here.
-  public Optional<Stored> kept(int input) {
+  public Optional<Stored> cachedDescription(int input) {
     return input < cached.size() ? Optional.of(cached.get(input)) : Optional.empty();
   }
 }

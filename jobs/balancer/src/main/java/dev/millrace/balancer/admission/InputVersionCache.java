@@ -13,8 +13,8 @@ import java.util.Set;
 
 /// Caches the catalog entries that were looked up while resolving a request's inputs to exact
 /// versions, because running the job needs the same data. It also records which inputs are symbolic
-/// links, for a warning. Holds at most [InputContents#KEPT_BYTES]. Several threads may read it once
-/// nothing more is being added.
+/// links, for a warning. Holds at most [InputContents#MAX_CACHED_BYTES]. Several threads may read
+/// it once nothing more is being added.
 final class InputVersionCache {
   private final Map<ObjectRef, Stored> cache = new HashMap<>();
   private final Set<String> links = new HashSet<>();
@@ -24,20 +24,20 @@ final class InputVersionCache {
   ///
   /// @return a reference to this exact version
   ObjectRef add(StoredVersion version) {
-    ObjectRef ref = remember(version);
+    ObjectRef ref = recordIfSymlink(version);
     keptBytes += InputContents.weightBytes(version.stored());
-    if (keptBytes <= InputContents.KEPT_BYTES) {
+    if (keptBytes <= InputContents.MAX_CACHED_BYTES) {
       cache.put(ref, version.stored());
     }
     return ref;
   }
 
   /// Records whether a version is a symbolic link, and returns a reference to this exact version.
-  ObjectRef remember(StoredVersion version) {
-    return remember(ObjectRef.of(version), version.stored().file());
+  ObjectRef recordIfSymlink(StoredVersion version) {
+    return recordIfSymlink(ObjectRef.of(version), version.stored().file());
   }
 
-  ObjectRef remember(ObjectRef ref, FileAttributes file) {
+  ObjectRef recordIfSymlink(ObjectRef ref, FileAttributes file) {
     if (file.link()) {
       links.add(ref.bucket() + "/" + ref.key());
     }
@@ -45,7 +45,7 @@ final class InputVersionCache {
   }
 
   /// Returns a warning that lists the symbolic links, if there are any.
-  Optional<String> linkNote() {
+  Optional<String> symlinkWarning() {
     return links.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -53,7 +53,7 @@ final class InputVersionCache {
                 .formatted(EachNames.listed(links)));
   }
 
-  Optional<Stored> of(ObjectRef ref) {
+  Optional<Stored> get(ObjectRef ref) {
     return Optional.ofNullable(cache.get(ref));
   }
 }

@@ -90,9 +90,9 @@ public final class JobAdmission {
     }
 
     /// The digest shared by all jobs that can reuse parts of each other's results.
-    public Sha256 kin() {
+    public Sha256 partialReuseDigest() {
       boolean several = spec.inputs().size() > 1 && call.outputDependsOnInputCount();
-      return ResultKey.owned(ResultKey.kin(spec.program(), digest, several), spec.owner());
+      return ResultKey.scopedToOwner(ResultKey.kin(spec.program(), digest, several), spec.owner());
     }
   }
 
@@ -100,34 +100,44 @@ public final class JobAdmission {
   ///
   /// @param inputs the inputs as exact versions. Those that the request specified by version id
   ///   were not looked up, and may no longer exist
-  /// @param found the cached storage descriptions of the inputs that were looked up
+  /// @param versionCache the cached storage descriptions of the inputs that were looked up
   /// @param digest the program's digest
-  /// @param notLimited the resources, such as CPU, whose limits a worker can't enforce for this job
+  /// @param unenforcedLimits the resources, such as CPU, whose limits a worker can't enforce for
+  ///   this job
   public record ValidatedRequest(
       Program program,
       Call call,
       Sha256 digest,
-      List<String> notLimited,
+      List<String> unenforcedLimits,
       InputParts inputs,
-      InputVersionCache found,
+      InputVersionCache versionCache,
       BucketName bucket,
       ObjectKey key,
       JobOptions options,
       Optional<JobOwner> owner) {
     ValidatedRequest with(InputParts others) {
       return new ValidatedRequest(
-          program, call, digest, notLimited, others, found, bucket, key, options, owner);
+          program,
+          call,
+          digest,
+          unenforcedLimits,
+          others,
+          versionCache,
+          bucket,
+          key,
+          options,
+          owner);
     }
 
     /// Returns a warning if some inputs are symbolic links. There is none for a program that
     /// creates an archive, because it stores them as links.
     public Optional<String> linkNote() {
-      return call.createsArchive() ? Optional.empty() : found.linkNote();
+      return call.createsArchive() ? Optional.empty() : versionCache.symlinkWarning();
     }
 
     /// The key under which the job's result is recorded for reuse.
-    public Sha256 result() {
-      return ResultKey.owned(ResultKey.result(program, digest, inputs.digest()), owner);
+    public Sha256 resultKey() {
+      return ResultKey.scopedToOwner(ResultKey.result(program, digest, inputs.digest()), owner);
     }
   }
 
@@ -141,8 +151,8 @@ public final class JobAdmission {
             .step()
             .map(step -> steps.complete(id, given, step))
             .orElse(given);
-    InputVersionCache found = new InputVersionCache();
-    Program program = DependencyVersions.pin(request.program(), catalog, found);
+    InputVersionCache versionCache = new InputVersionCache();
+    Program program = DependencyVersions.pin(request.program(), catalog, versionCache);
     ProgramText.check(program);
     EachInputs.checkOptions(request);
     checkCallGroup(request);
@@ -160,7 +170,7 @@ public final class JobAdmission {
     if (request.outputBucket().isPresent() != request.outputKey().isPresent()) {
       throw invalid("output", "its bucket or its key is missing", "give both, or neither");
     }
-    InputParts inputs = parts(request, call, found);
+    InputParts inputs = resolveInputs(request, call, versionCache);
     BucketName bucket = request.outputBucket().orElse(BucketName.RESULTS);
     if (request.outputBucket().isPresent()) {
       // The outputs for a local folder are held in the same bucket as uploaded local files.
@@ -178,12 +188,13 @@ public final class JobAdmission {
         program,
         call,
         prepared.digest(),
-        prepared.notLimited(),
+        prepared.unenforcedLimits(),
         inputs,
-        found,
+        versionCache,
         bucket,
         outputKey(request, call).orElseGet(() -> new ObjectKey(id.toString())),
-        new OutputAdmission(catalog).options(request, !(call.combine() instanceof Combine.Files)),
+        new OutputAdmission(catalog)
+            .optionsWithOverwritePolicy(request, !(call.combine() instanceof Combine.Files)),
         request.owner());
   }
 
@@ -218,29 +229,33 @@ public final class JobAdmission {
     }
   }
 
-  private InputParts parts(JobRequest request, Call call, InputVersionCache found) {
+  private InputParts resolveInputs(JobRequest request, Call call, InputVersionCache versionCache) {
     List<InputParts.Part> parts = new ArrayList<>();
     int from = 0;
     for (PrefixInput prefix : request.prefixes()) {
-      parts.addAll(exact(request, from, prefix.before(), found));
-      parts.add(prefixes.list(prefix, call.createsArchive(), request.orphans().prune(), found));
+      parts.addAll(resolveNamedInputs(request, from, prefix.before(), versionCache));
+      parts.add(
+          prefixes.list(prefix, call.createsArchive(), request.orphans().prune(), versionCache));
       from = prefix.before();
     }
-    parts.addAll(exact(request, from, request.inputs().size(), found));
+    parts.addAll(resolveNamedInputs(request, from, request.inputs().size(), versionCache));
     return new InputParts(parts);
   }
 
-  private List<InputParts.Part> exact(
-      JobRequest request, int from, int to, InputVersionCache found) {
+  private List<InputParts.Part> resolveNamedInputs(
+      JobRequest request, int from, int to, InputVersionCache versionCache) {
     if (from == to) {
       return List.of();
     }
-    List<ObjectRef> named = request.inputs().subList(from, to);
+    List<ObjectRef> requested = request.inputs().subList(from, to);
     List<ObjectRef> unversioned =
-        named.stream().filter(input -> input.version().isEmpty()).toList();
-    Iterator<ObjectRef> fixed = lookUp(unversioned, this::find).map(found::add).toList().iterator();
+        requested.stream().filter(input -> input.version().isEmpty()).toList();
+    Iterator<ObjectRef> resolved =
+        lookUp(unversioned, this::find).map(versionCache::add).toList().iterator();
     List<ObjectRef> refs =
-        named.stream().map(input -> input.version().isPresent() ? input : fixed.next()).toList();
+        requested.stream()
+            .map(input -> input.version().isPresent() ? input : resolved.next())
+            .toList();
     return List.of(new InputParts.Exact(refs, request.labels().subList(from, to)));
   }
 
@@ -258,7 +273,8 @@ public final class JobAdmission {
             validated.options(),
             validated.owner());
     checkSize(validated, spec.inputs(), spec.labels());
-    Admitted admitted = admitted(spec, validated.call(), validated.digest(), validated.found());
+    Admitted admitted =
+        buildAdmitted(spec, validated.call(), validated.digest(), validated.versionCache());
     admitted
         .imageArchitecture()
         .ifPresent(image -> programs.requireImageWorker(image, spec.options()));
@@ -283,7 +299,7 @@ public final class JobAdmission {
           "job %s: '%s' has changed since the job started: run the job again"
               .formatted(job.id(), Text.printable(spec.program().displayName())));
     }
-    return admitted(spec, prepared.call(), digest, new InputVersionCache());
+    return buildAdmitted(spec, prepared.call(), digest, new InputVersionCache());
   }
 
   /// Returns the total size of the job's inputs that still exist.
@@ -295,10 +311,13 @@ public final class JobAdmission {
     return sizeBytes;
   }
 
-  private Admitted admitted(JobSpec spec, Call call, Sha256 digest, InputVersionCache found) {
+  private Admitted buildAdmitted(
+      JobSpec spec, Call call, Sha256 digest, InputVersionCache versionCache) {
     InputContents contents =
         new InputContents(
-            lookUp(spec.inputs(), input -> found.of(input).orElseGet(() -> find(input).stored())));
+            lookUp(
+                spec.inputs(),
+                input -> versionCache.get(input).orElseGet(() -> find(input).stored())));
     return new Admitted(
         spec,
         call,
@@ -396,11 +415,11 @@ public final class JobAdmission {
   }
 
   private static void checkProgramInputLimit(int inputs, Program program, Call call) {
-    if (inputs > call.mostInputs()) {
+    if (inputs > call.maxInputs()) {
       throw tooMany(
           program,
           "%s were given, but the limit is %s for '%s'"
-              .formatted(inputs, call.mostInputs(), Text.printable(program.displayName())));
+              .formatted(inputs, call.maxInputs(), Text.printable(program.displayName())));
     }
   }
 

@@ -41,8 +41,8 @@ final class KnownWorkers implements Workers.Listener {
 
   /// A sandbox that has passed its self-test.
   ///
-  /// @param notLimited the resources whose limits the sandbox can't enforce
-  record TestedSandbox(SandboxLevel level, List<String> notLimited) {}
+  /// @param unenforcedLimits the resources whose limits the sandbox can't enforce
+  record TestedSandbox(SandboxLevel level, List<String> unenforcedLimits) {}
 
   /// A worker with its last offer.
   record KnownWorker(Worker worker, WorkerOffer offer) {
@@ -71,15 +71,15 @@ final class KnownWorkers implements Workers.Listener {
     }
   }
 
-  private synchronized void add(KnownWorker known) {
-    KnownWorker before = workers.put(known.node(), known);
+  private synchronized void add(KnownWorker knownWorker) {
+    KnownWorker before = workers.put(knownWorker.node(), knownWorker);
     if (before != null && before.offer().equipment().sandboxLevel().isPresent()) {
-      tests.remove(known.node()); // The worker may have restarted at another level.
+      tests.remove(knownWorker.node()); // The worker may have restarted at another level.
     }
     if (testNewWorkers
-        && !known.offer().foreign()
-        && known.offer().equipment().sandbox().isEmpty()) {
-      var _ = test(known);
+        && !knownWorker.offer().foreign()
+        && knownWorker.offer().equipment().sandbox().isEmpty()) {
+      var _ = test(knownWorker);
     }
   }
 
@@ -104,17 +104,17 @@ final class KnownWorkers implements Workers.Listener {
   synchronized List<KnownWorker> all() {
     Set<NodeId> silent = Set.copyOf(suspects);
     return workers.values().stream()
-        .filter(known -> known.offer().maxStartedTasks() > 0)
-        .sorted(Comparator.comparing(known -> silent.contains(known.node())))
+        .filter(knownWorker -> knownWorker.offer().maxStartedTasks() > 0)
+        .sorted(Comparator.comparing(knownWorker -> silent.contains(knownWorker.node())))
         .toList();
   }
 
   /// The usable sandboxes. The result of a test may arrive before the offer that reports it.
   synchronized List<TestedSandbox> sandboxes() {
     List<TestedSandbox> found = new ArrayList<>();
-    for (KnownWorker known : all()) {
-      Equipment equipment = known.offer().equipment();
-      CompletableFuture<TestedSandbox> test = tests.get(known.node());
+    for (KnownWorker knownWorker : all()) {
+      Equipment equipment = knownWorker.offer().equipment();
+      CompletableFuture<TestedSandbox> test = tests.get(knownWorker.node());
       if (equipment.sandboxLevel().isPresent()) {
         found.add(new TestedSandbox(equipment.sandboxLevel().get(), equipment.notLimited()));
       } else if (test != null && test.state() == Future.State.SUCCESS) {
@@ -131,23 +131,24 @@ final class KnownWorkers implements Workers.Listener {
   synchronized Map<NodeId, CompletableFuture<TestedSandbox>> testSandboxes() {
     testNewWorkers = true;
     Map<NodeId, CompletableFuture<TestedSandbox>> started = new LinkedHashMap<>();
-    for (KnownWorker known : all()) {
-      if (!known.offer().foreign() && known.offer().equipment().sandboxLevel().isEmpty()) {
-        started.put(known.node(), test(known));
+    for (KnownWorker knownWorker : all()) {
+      if (!knownWorker.offer().foreign()
+          && knownWorker.offer().equipment().sandboxLevel().isEmpty()) {
+        started.put(knownWorker.node(), test(knownWorker));
       }
     }
     return started;
   }
 
   @GuardedBy("this")
-  private CompletableFuture<TestedSandbox> test(KnownWorker known) {
+  private CompletableFuture<TestedSandbox> test(KnownWorker knownWorker) {
     return tests.compute(
-        known.node(),
+        knownWorker.node(),
         (_, last) ->
             last != null && !last.isCompletedExceptionally()
                 ? last
                 : CompletableFuture.supplyAsync(
-                    () -> probe(known.worker(), SandboxLevel.FULL), TEST_EXECUTOR));
+                    () -> probe(knownWorker.worker(), SandboxLevel.FULL), TEST_EXECUTOR));
   }
 
   /// Finds the strongest level, from `level` down, at which a worker accepts a command. A worker of

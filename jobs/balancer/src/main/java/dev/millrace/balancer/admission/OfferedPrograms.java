@@ -46,13 +46,14 @@ public final class OfferedPrograms implements AutoCloseable {
   private final Programs localPrograms;
   private final Workers workers;
   private final boolean inCluster;
-  private final KnownWorkers known = new KnownWorkers();
+  private final KnownWorkers knownWorkers = new KnownWorkers();
   private final Registration watch;
 
   /// A program with its arguments, ready to be planned.
   ///
-  /// @param notLimited the resources whose limits at least one of the job's workers can't enforce
-  record Prepared(Call call, Sha256 digest, List<String> notLimited) {}
+  /// @param unenforcedLimits the resources whose limits at least one of the job's workers can't
+  ///   enforce
+  record Prepared(Call call, Sha256 digest, List<String> unenforcedLimits) {}
 
   /// @param localPrograms the balancer's own programs. In a cluster they include no plug-ins, and
   ///   their sandbox isn't used
@@ -60,7 +61,7 @@ public final class OfferedPrograms implements AutoCloseable {
     this.inCluster = inCluster;
     this.localPrograms = localPrograms;
     this.workers = workers;
-    this.watch = workers.watch(known);
+    this.watch = workers.watch(knownWorkers);
   }
 
   /// Prepares the program of a new job.
@@ -73,16 +74,16 @@ public final class OfferedPrograms implements AutoCloseable {
     }
     if (!inCluster) {
       Call call = localPrograms.call(program, options);
-      return new Prepared(call, localPrograms.digest(program), call.notLimited());
+      return new Prepared(call, localPrograms.digest(program), call.unenforcedLimits());
     }
     return switch (program) {
       case Program.Executable _ ->
           new Prepared(
               plan(program, options), localPrograms.digest(program), notLimited(program, options));
       case Program.Instruction instruction ->
-          isOwn(instruction.name())
+          isBuiltIn(instruction.name())
               ? prepareBuiltIn(instruction, options)
-              : prepareFromWorker(instruction, options, onlyVersion(instruction.name()));
+              : prepareFromWorker(instruction, options, requireSingleVersion(instruction.name()));
     };
   }
 
@@ -96,14 +97,14 @@ public final class OfferedPrograms implements AutoCloseable {
     if (!inCluster) {
       return prepare(program, options);
     }
-    if (program instanceof Program.Instruction instruction && !isOwn(instruction.name())) {
+    if (program instanceof Program.Instruction instruction && !isBuiltIn(instruction.name())) {
       List<String> offered = versions(instruction.name()).digests();
       boolean replaced = !offered.isEmpty() && !offered.contains(digest.toString());
       return prepareFromWorker(
           instruction, options, replaced ? offered.getFirst() : digest.toString());
     }
     if (program.startsProcesses() && !options.unsandboxed()) {
-      known.testSandboxes();
+      knownWorkers.testSandboxes();
     }
     return new Prepared(plan(program, options), localPrograms.digest(program), List.of());
   }
@@ -126,7 +127,8 @@ public final class OfferedPrograms implements AutoCloseable {
 
   private Prepared prepareFromWorker(
       Program.Instruction program, JobOptions options, String digest) {
-    ProgramTraits traits = ask(program.name(), digest, worker -> worker.describe(program, options));
+    ProgramTraits traits =
+        askAnyWorker(program.name(), digest, worker -> worker.describe(program, options));
     Call call =
         RemoteProgramCall.of(traits)
             .orElseThrow(() -> versions(program.name()).balancerDiffersError());
@@ -136,14 +138,14 @@ public final class OfferedPrograms implements AutoCloseable {
   /// Returns the memory and cores that each worker has for commands, excluding external workers.
   List<Resources> capacities() {
     if (offers().isEmpty()) {
-      workers.awaitKnown();
+      workers.awaitLiveWorkers();
     }
     return offers().stream().filter(offer -> !offer.foreign()).map(WorkerOffer::capacity).toList();
   }
 
   private void requireCapacity(Program program, TaskLimits limits) {
     if (offers().isEmpty() || CapacityRule.refusal(limits, offers()).isPresent()) {
-      workers.awaitKnown();
+      workers.awaitLiveWorkers();
     }
     Optional<MillraceException> refusal = CapacityRule.refusal(limits, offers());
     if (refusal.isPresent()) {
@@ -169,7 +171,7 @@ public final class OfferedPrograms implements AutoCloseable {
     if (!inCluster || mayRunImages(architecture)) {
       return;
     }
-    workers.awaitKnown();
+    workers.awaitLiveWorkers();
     if (!mayRunImages(architecture)) {
       throw new MillraceException(
           ErrorCode.SANDBOX_INCOMPLETE,
@@ -190,8 +192,8 @@ public final class OfferedPrograms implements AutoCloseable {
   private List<String> notLimited(Program program, JobOptions options) {
     return options.sandbox().stream()
         .flatMap(chosen ->
-            known.sandboxes().stream().filter(one -> chosen.permits(one.level(), program)))
-        .flatMap(one -> one.notLimited().stream())
+            knownWorkers.sandboxes().stream().filter(one -> chosen.permits(one.level(), program)))
+        .flatMap(one -> one.unenforcedLimits().stream())
         .distinct()
         .toList();
   }
@@ -206,9 +208,9 @@ public final class OfferedPrograms implements AutoCloseable {
       return new TreeSet<>(Set.of(localPrograms.sandboxLevel()));
     }
     if (knownLevels().stream().noneMatch(sufficient)) {
-      workers.awaitKnown();
+      workers.awaitLiveWorkers();
     }
-    var tests = known.testSandboxes();
+    var tests = knownWorkers.testSandboxes();
     List<String> refusals = new ArrayList<>();
     for (var test : tests.entrySet()) {
       if (knownLevels().stream().anyMatch(sufficient)) {
@@ -230,20 +232,20 @@ public final class OfferedPrograms implements AutoCloseable {
       throw new MillraceException(
           ErrorCode.SANDBOX_INCOMPLETE,
           "command: no worker has a complete sandbox (%s): %s"
-              .formatted(ProgramVersions.nodes(tests.keySet()), refusals.getFirst()));
+              .formatted(ProgramVersions.describeNodes(tests.keySet()), refusals.getFirst()));
     }
     return levels;
   }
 
   private SortedSet<SandboxLevel> knownLevels() {
     return new TreeSet<>(
-        known.sandboxes().stream().map(KnownWorkers.TestedSandbox::level).toList());
+        knownWorkers.sandboxes().stream().map(KnownWorkers.TestedSandbox::level).toList());
   }
 
   /// Returns the memory and cores that each worker has for commands. For a worker that reports no
   /// limit, this is estimated as one core and the default task memory per slot.
-  public List<Resources> capacity() {
-    workers.awaitKnown();
+  public List<Resources> estimatedCapacities() {
+    workers.awaitLiveWorkers();
     return offers().stream()
         .filter(offer -> !offer.foreign())
         .map(offer ->
@@ -275,12 +277,13 @@ public final class OfferedPrograms implements AutoCloseable {
   ///
   /// @throws MillraceException NO_SUCH_PROGRAM, UNAVAILABLE
   public InstructionInfo info(String name) {
-    return !inCluster || isOwn(name)
+    return !inCluster || isBuiltIn(name)
         ? localPrograms.instructions().find(name).info()
-        : ask(name, requireVersions(name).digests().getFirst(), worker -> worker.instruction(name));
+        : askAnyWorker(
+            name, requireVersions(name).digests().getFirst(), worker -> worker.instruction(name));
   }
 
-  private String onlyVersion(String name) {
+  private String requireSingleVersion(String name) {
     ProgramVersions versions = requireVersions(name);
     if (versions.digests().size() > 1) {
       throw versions.workersDifferError();
@@ -291,22 +294,24 @@ public final class OfferedPrograms implements AutoCloseable {
   /// Returns the offered versions of an instruction, and fails if there are none.
   private ProgramVersions requireVersions(String name) {
     if (versions(name).digests().isEmpty()) {
-      workers.awaitKnown();
+      workers.awaitLiveWorkers();
     }
     ProgramVersions versions = versions(name);
     if (versions.digests().isEmpty()) {
       List<NodeId> nodes = offers().stream().map(WorkerOffer::node).toList();
       throw NotFoundErrors.program(
           name,
-          nodes.isEmpty() ? " (no worker is running)" : " on " + ProgramVersions.nodes(nodes),
+          nodes.isEmpty()
+              ? " (no worker is running)"
+              : " on " + ProgramVersions.describeNodes(nodes),
           names());
     }
     return versions;
   }
 
   /// Asks each worker that has this version of the instruction in turn, until one responds.
-  private <T> T ask(String name, String digest, Function<Worker, T> question) {
-    for (KnownWorker one : known.all()) {
+  private <T> T askAnyWorker(String name, String digest, Function<Worker, T> question) {
+    for (KnownWorker one : knownWorkers.all()) {
       if (digest.equals(one.offer().equipment().programs().get(name))) {
         try {
           return question.apply(one.worker());
@@ -331,7 +336,7 @@ public final class OfferedPrograms implements AutoCloseable {
     return names;
   }
 
-  private boolean isOwn(String name) {
+  private boolean isBuiltIn(String name) {
     return localPrograms.instructions().has(name);
   }
 
@@ -340,7 +345,7 @@ public final class OfferedPrograms implements AutoCloseable {
   }
 
   private List<WorkerOffer> offers() {
-    return known.all().stream().map(KnownWorker::offer).toList();
+    return knownWorkers.all().stream().map(KnownWorker::offer).toList();
   }
 
   @Override

@@ -21,7 +21,7 @@ record OutputAdmission(Catalog catalog) {
   /// If the job has a single output that the policy already forbids replacing, it is refused here,
   /// to save the computation. The authoritative check takes place when the job publishes its
   /// outputs.
-  JobOptions options(JobRequest request, boolean singleOutput) {
+  JobOptions optionsWithOverwritePolicy(JobRequest request, boolean singleOutput) {
     if (request.program().isStep()) {
       return request.options(); // Even a step that can't write needs the cutoff, for its snapshot.
     }

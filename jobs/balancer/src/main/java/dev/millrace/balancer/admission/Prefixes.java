@@ -37,8 +37,8 @@ final class Prefixes {
       PrefixInput prefix,
       boolean includeFolderMarkers,
       boolean mayBeEmpty,
-      InputVersionCache found) {
-    List<ObjectRef> refs = refs(prefix, includeFolderMarkers, found);
+      InputVersionCache versionCache) {
+    List<ObjectRef> refs = refs(prefix, includeFolderMarkers, versionCache);
     if (refs.isEmpty() && !mayBeEmpty) {
       throw noMatchError(prefix);
     }
@@ -50,7 +50,7 @@ final class Prefixes {
   }
 
   private List<ObjectRef> refs(
-      PrefixInput prefix, boolean includeFolderMarkers, InputVersionCache found) {
+      PrefixInput prefix, boolean includeFolderMarkers, InputVersionCache versionCache) {
     List<ObjectRef> refs = new ArrayList<>();
     Optional<ListRequest> next = Optional.of(ListRequest.all(prefix.bucket(), prefix.prefix()));
     while (next.isPresent()) {
@@ -61,7 +61,7 @@ final class Prefixes {
           continue;
         }
         if (includeFolderMarkers || !listed.folderMarker()) {
-          refs.add(found.remember(listed.in(prefix.bucket()), listed.file()));
+          refs.add(versionCache.recordIfSymlink(listed.in(prefix.bucket()), listed.file()));
         }
       }
       if (refs.size() > maxInputs) {

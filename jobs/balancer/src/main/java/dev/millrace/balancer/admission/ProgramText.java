@@ -47,7 +47,7 @@ public final class ProgramText {
       throw MillraceException.invalid(
           "%s: it has %s, more than the %s of text a job may have, counting %s bytes more for each argument: %s"
               .formatted(
-                  named(program),
+                  describe(program),
                   ByteUnits.format(bytes),
                   ByteUnits.format(MAX_BYTES),
                   ARGUMENT_OVERHEAD_BYTES,
@@ -68,7 +68,7 @@ public final class ProgramText {
     }
   }
 
-  private static String named(Program program) {
+  private static String describe(Program program) {
     return switch (program) {
       case Program.Instruction instruction ->
           "program '" + Text.printable(instruction.name()) + "'";
@@ -86,7 +86,7 @@ public final class ProgramText {
   }
 
   public static long bytes(Program program) {
-    return ownBytes(program)
+    return bytesWithoutSettings(program)
         + program.settings().step().stream()
             .flatMap(Step::texts)
             .mapToLong(ProgramText::argumentBytes)
@@ -97,7 +97,7 @@ public final class ProgramText {
         + program.settings().words().stream().mapToLong(ProgramText::argumentBytes).sum();
   }
 
-  private static long ownBytes(Program program) {
+  private static long bytesWithoutSettings(Program program) {
     return switch (program) {
       case Program.Instruction instruction ->
           utf8Length(instruction.name())

@@ -55,7 +55,7 @@ public final class ProgramVersions {
   private MillraceException refusal(String why, String remedy) {
     String versions =
         byDigest.entrySet().stream()
-            .map(version -> brief(version.getKey()) + " on " + nodes(version.getValue()))
+            .map(version -> brief(version.getKey()) + " on " + describeNodes(version.getValue()))
             .collect(Collectors.joining("; "));
     return new MillraceException(
         ErrorCode.PRECONDITION_FAILED,
@@ -67,7 +67,7 @@ public final class ProgramVersions {
   }
 
   /// Returns a text such as `node 8c11`, or `nodes 8c11, 90ab`.
-  public static String nodes(Collection<NodeId> nodes) {
+  public static String describeNodes(Collection<NodeId> nodes) {
     return (nodes.size() == 1 ? "node " : "nodes ")
         + nodes.stream()
             .sorted()

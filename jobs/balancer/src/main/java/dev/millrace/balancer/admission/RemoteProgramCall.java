@@ -13,7 +13,7 @@ import java.util.Optional;
 /// A placeholder for a `Call` (a program bound to its arguments) whose code is installed only on
 /// workers, as with a plug-in. It is built from a worker's description of how the program splits
 /// its input and combines its output, so the balancer can plan the job, but it can't be run.
-public record RemoteProgramCall(Split split, Combine combine, int mostInputs) implements Call {
+public record RemoteProgramCall(Split split, Combine combine, int maxInputs) implements Call {
   /// Returns a call with the given shape. Returns empty for a multi-stage program, because only the
   /// program's own code can plan its stages.
   static Optional<Call> of(ProgramTraits traits) {

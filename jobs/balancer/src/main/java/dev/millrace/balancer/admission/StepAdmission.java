@@ -60,14 +60,17 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
   /// Validates a step's request, and returns the completed request.
   ///
   /// @throws MillraceException INVALID_ARGUMENT, NO_SUCH_BUCKET, NO_SUCH_KEY
-  JobRequest complete(JobId id, JobRequest request, Step given) {
-    validate(request, given);
-    Optional<StoredVersion> stdin = given.stdin().map(file -> JobSources.input(catalog, file));
-    Step step = stdin.map(ObjectRef::of).map(given::withStdin).orElse(given);
-    List<StoredVersion> named = new ArrayList<>(boundFiles(step));
-    stdin.ifPresent(named::add);
+  JobRequest complete(JobId id, JobRequest request, Step requestedStep) {
+    validate(request, requestedStep);
+    Optional<StoredVersion> stdin =
+        requestedStep.stdin().map(file -> JobSources.input(catalog, file));
+    Step step = stdin.map(ObjectRef::of).map(requestedStep::withStdin).orElse(requestedStep);
+    List<StoredVersion> explicitFiles = new ArrayList<>(boundFiles(step));
+    stdin.ifPresent(explicitFiles::add);
     List<ObjectRef> inputs =
-        inCluster ? largestInput(step, named, request.inputs()).stream().toList() : List.of();
+        inCluster
+            ? largestInput(step, explicitFiles, request.inputs()).stream().toList()
+            : List.of();
     Optional<Step.Bind> output = step.writableBinds().stream().findFirst();
     JobOptions options = request.options();
     return new JobRequest(
@@ -77,7 +80,7 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
         output.map(Step.Bind::bucket),
         output.map(bind -> outputKey(id, bind)),
         new JobOptions(
-            withMemory(options.limits()),
+            withResolvedMemory(options.limits()),
             options.unsandboxed(),
             options.priority(),
             options.volunteers(),
@@ -204,7 +207,7 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
 
   /// Replaces [Step#ANY_MEMORY] with the memory that goes with the step's cores on the worker that
   /// has the least memory per core, so that steps can use all cores of every worker.
-  private TaskLimits withMemory(TaskLimits limits) {
+  private TaskLimits withResolvedMemory(TaskLimits limits) {
     if (limits.memoryBytes() != Step.ANY_MEMORY) {
       return limits;
     }

@@ -27,14 +27,14 @@ import java.util.stream.Gatherers;
 /// and prevents two calls of one executor from writing the same file. See decision 232.
 record CallOutputs(Catalog catalog, JobId job, JobSpec spec) {
   /// The file with the calls' return values. The Python package uses the same name.
-  private static final String REPORT = ".millrace-report";
+  private static final String RETURN_VALUES_FILE = ".millrace-report";
 
   /// Stores the file of return values as `.results/JOB`, and returns the job's other files.
   /// Idempotent.
-  List<PublishedFile> storeReport(List<PublishedFile> files) {
+  List<PublishedFile> storeReturnValues(List<PublishedFile> files) {
     List<PublishedFile> others = new ArrayList<>();
     for (PublishedFile file : files) {
-      if (file.key().value().equals(spec.outputKey() + "/" + REPORT)) {
+      if (file.key().value().equals(spec.outputKey() + "/" + RETURN_VALUES_FILE)) {
         catalog.execute(
             new CatalogCommand.CommitVersion(
                 BucketName.RESULTS,

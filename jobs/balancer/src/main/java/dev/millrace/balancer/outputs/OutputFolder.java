@@ -74,7 +74,7 @@ public record OutputFolder(
 
     Stream<OutputSet> sets(ObjectKey folder) {
       int found = files.values().stream().mapToInt(List::size).sum();
-      boolean whole = job.files().filter(all -> all.count() == found).isPresent();
+      boolean allFilesFound = job.files().filter(all -> all.count() == found).isPresent();
       return files.entrySet().stream()
           .map(set ->
               new OutputSet(
@@ -83,7 +83,7 @@ public record OutputFolder(
                   job,
                   set.getValue(),
                   !set.getValue().getFirst().key().value().equals(folder + "/" + set.getKey()),
-                  whole));
+                  allFilesFound));
     }
   }
 
@@ -141,16 +141,16 @@ public record OutputFolder(
 
   /// Returns the sets that still contain every file that was written for their input.
   public Stream<OutputSet> completeSets(List<OutputSet> sets) {
-    Predicate<OutputSet> knownComplete = set -> set.jobIsWhole() || !set.isFolder();
+    Predicate<OutputSet> knownComplete = set -> set.allJobFilesFound() || !set.isFolder();
     return Stream.concat(
         sets.stream().filter(knownComplete),
         sets.stream()
             .filter(knownComplete.negate())
-            .gather(Gatherers.mapConcurrent(LOOKUPS_AT_ONCE, this::ifWhole))
+            .gather(Gatherers.mapConcurrent(LOOKUPS_AT_ONCE, this::ifComplete))
             .flatMap(Optional::stream));
   }
 
-  private Optional<OutputSet> ifWhole(OutputSet set) {
+  private Optional<OutputSet> ifComplete(OutputSet set) {
     return version(set.files().getFirst())
         .flatMap(file -> OutputSourceMetadata.in(file.stored().metadata()))
         .filter(sourceMetadata -> sourceMetadata.files() == set.files().size())
@@ -158,7 +158,7 @@ public record OutputFolder(
   }
 
   /// Whether the version of a file was committed and still exists.
-  boolean has(PublishedFile file) {
+  boolean isCommitted(PublishedFile file) {
     return version(new ObjectRef(bucket, file.key(), Optional.of(file.versionId()))).isPresent();
   }
 
@@ -170,23 +170,23 @@ public record OutputFolder(
     return EachNames.outputOf(path(file), outputs, true).isPresent();
   }
 
-  private void findWriters(List<Listed> files, Map<Id128, Writer> known) {
+  private void findWriters(List<Listed> files, Map<Id128, Writer> writers) {
     Map<Id128, ObjectRef> samples = new HashMap<>();
     files.stream()
         .filter(file -> file.file().equals(FileAttributes.NONE)) // Job outputs have none.
         .forEach(file -> samples.put(JobVersions.family(file.version()), file.in(bucket)));
-    samples.keySet().removeIf(known::containsKey);
+    samples.keySet().removeIf(writers::containsKey);
     samples.values().stream()
         .gather(Gatherers.mapConcurrent(LOOKUPS_AT_ONCE, this::version))
         .flatMap(Optional::stream)
         .forEach(
-            file -> writer(file).ifPresent(it -> known.put(JobVersions.family(file.id()), it)));
+            file -> writer(file).ifPresent(it -> writers.put(JobVersions.family(file.id()), it)));
   }
 
   private Optional<Writer> writer(StoredVersion file) {
     return JobVersions.writer(file)
         .flatMap(this::job)
-        .filter(job -> isOwn(job.spec()))
+        .filter(job -> isEachJobOfSameOwner(job.spec()))
         .map(job -> {
           Job computed = job.reusedFrom().flatMap(this::job).orElse(job);
           return new Writer(JobInfo.of(job), InputGroup.byOutput(computed.spec()), new HashMap<>());
@@ -196,7 +196,7 @@ public record OutputFolder(
   /// Whether a job is an `--each` job of the same owner. The job's output folder isn't compared
   /// with this one, because the files may have been moved here, and a moved version still records
   /// the job that wrote it.
-  private boolean isOwn(JobSpec spec) {
+  private boolean isEachJobOfSameOwner(JobSpec spec) {
     return spec.program().settings().each()
         && spec.owner().map(JobOwner::id).equals(owner.map(JobOwner::id));
   }

@@ -86,10 +86,10 @@ public final class OutputPublisher {
       List<ObjectRef> outdated = changes.stream().flatMap(it -> it.outdated().stream()).toList();
       try {
         return catalog.execute(
-            with(publishCommand, files, removeExcess(spec.outputBucket(), outdated)));
+            withFiles(publishCommand, files, removeExcess(spec.outputBucket(), outdated)));
       } catch (MillraceException e) {
         rethrowUnlessUpgrading(e);
-        return catalog.execute(with(publishCommand, files, List.of()));
+        return catalog.execute(withFiles(publishCommand, files, List.of()));
       }
     }
   }
@@ -108,14 +108,14 @@ public final class OutputPublisher {
 
   private Job publishCalls(JobSpec spec, PublishFiles publishCommand) {
     var outputs = new CallOutputs(catalog, publishCommand.id(), spec);
-    List<PublishedFile> files = outputs.storeReport(publishCommand.files());
+    List<PublishedFile> files = outputs.storeReturnValues(publishCommand.files());
     synchronized (lock(spec)) {
       outputs.requireUnusedNames(files);
-      return catalog.execute(with(publishCommand, files, List.of()));
+      return catalog.execute(withFiles(publishCommand, files, List.of()));
     }
   }
 
-  private static PublishFiles with(
+  private static PublishFiles withFiles(
       PublishFiles publishCommand, List<PublishedFile> files, List<OutputRemoval> removals) {
     return new PublishFiles(
         publishCommand.id(),
@@ -173,10 +173,10 @@ public final class OutputPublisher {
       // This job may have stored these files before it failed, and a later job may then have
       // replaced them. They don't become current again when this job is retried, so the later job's
       // files must not be removed.
-      boolean overtaken =
+      boolean replacedByLaterJob =
           set.writer().id().compareTo(job) > 0
-              && change.files().stream().limit(1).anyMatch(folder::has);
-      if (!overtaken) {
+              && change.files().stream().limit(1).anyMatch(folder::isCommitted);
+      if (!replacedByLaterJob) {
         change.outdated().addAll(set.files());
       }
     }

@@ -12,14 +12,15 @@ import java.util.List;
 /// @param source the input for which the files were written
 /// @param writer the job that wrote the files, without its inputs
 /// @param files the files, of which there is at least one
-/// @param jobIsWhole whether all of the writer's files were found, including those for other inputs
+/// @param allJobFilesFound whether all of the writer's files were found, including those for other
+///   inputs
 public record OutputSet(
     String path,
     InputGroup source,
     JobInfo writer,
     List<ObjectRef> files,
     boolean isFolder,
-    boolean jobIsWhole) {
+    boolean allJobFilesFound) {
   public OutputSet {
     files = List.copyOf(files);
   }

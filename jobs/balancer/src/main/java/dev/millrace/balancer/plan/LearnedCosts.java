@@ -81,8 +81,8 @@ public final class LearnedCosts {
   public PieceSizes sizes(String program) {
     Optional<Samples> samples = byProgram.get(program);
     if (samples.isEmpty()) {
-      long least = PieceCutter.MIN_BYTES;
-      return new PieceSizes(1, least, PieceCutter.MAX_BYTES, least, true);
+      long minBytes = PieceCutter.MIN_BYTES;
+      return new PieceSizes(1, minBytes, PieceCutter.MAX_BYTES, minBytes, true);
     }
     Cost cost = samples.get().cost();
     return new PieceSizes(

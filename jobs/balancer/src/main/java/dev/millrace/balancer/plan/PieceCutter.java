@@ -52,8 +52,8 @@ public final class PieceCutter {
 
   private final InputLayout layout;
   private final boolean wholeInputs;
-  private final long leastBytes;
-  private final long mostBytes;
+  private final long minPieceBytes;
+  private final long maxPieceBytes;
   private final int slots;
   private final long firstBytes;
   private final int firstPieces;
@@ -89,13 +89,13 @@ public final class PieceCutter {
     long slotBytes = layout.totalBytes() / slots;
     long efficientBytes =
         Math.max(
-            Math.min(sizes.shortBytes(), slotBytes),
-            Math.min(sizes.leastBytes(), slotBytes / PIECES_PER_SLOT));
-    this.leastBytes = Math.clamp(efficientBytes, least, MAX_BYTES);
-    this.mostBytes = Math.clamp(sizes.mostBytes(), leastBytes, MAX_BYTES);
-    this.firstBytes = Math.clamp(sizes.firstBytes(), least, mostBytes);
+            Math.min(sizes.minWorthwhileBytes(), slotBytes),
+            Math.min(sizes.minBytes(), slotBytes / PIECES_PER_SLOT));
+    this.minPieceBytes = Math.clamp(efficientBytes, least, MAX_BYTES);
+    this.maxPieceBytes = Math.clamp(sizes.maxBytes(), minPieceBytes, MAX_BYTES);
+    this.firstBytes = Math.clamp(sizes.firstBytes(), least, maxPieceBytes);
     this.firstPieces = sizes.probe() ? slots : 1;
-    this.withinRuns = withinRuns && leastBytes <= Limits.RUN_BYTES;
+    this.withinRuns = withinRuns && minPieceBytes <= Limits.RUN_BYTES;
   }
 
   /// The pieces of the whole input, in order.
@@ -134,16 +134,16 @@ public final class PieceCutter {
     return pieces;
   }
 
-  /// Cuts the input that isn't covered by `done`, keeping as many of the `begun` pieces as
+  /// Cuts the input that isn't covered by `done`, keeping as many of the `started` pieces as
   /// possible.
   ///
-  /// @param begun started pieces from any earlier cuts. If two conflict, the first is kept
-  public List<Piece> remainingPieces(List<Piece> done, List<Piece> begun) {
+  /// @param started started pieces from any earlier cuts. If two conflict, the first is kept
+  public List<Piece> remainingPieces(List<Piece> done, List<Piece> started) {
     NavigableMap<Integer, Piece> fixed = new TreeMap<>();
     done.forEach(piece -> fixed.put(piece.task(), piece));
     List<Piece> pieces = new ArrayList<>();
     int lastDone = fixed.isEmpty() ? 0 : fixed.lastKey();
-    for (Piece piece : begun) {
+    for (Piece piece : started) {
       if (piece.task() - lastDone <= MAX_TASKS_AHEAD && fits(piece, fixed)) {
         fixed.put(piece.task(), piece);
         pieces.add(piece);
@@ -184,7 +184,7 @@ public final class PieceCutter {
 
   /// Returns the pieces from `offset` on, numbered from `task`. Used to recut input that hasn't
   /// been started.
-  public List<Piece> tail(long offset, int task) {
+  public List<Piece> piecesFrom(long offset, int task) {
     List<Piece> pieces = new ArrayList<>();
     cutFreely(pieces, offset, task);
     return pieces;
@@ -203,12 +203,15 @@ public final class PieceCutter {
     int task = firstTask;
     for (long at = from; at < total; task++) {
       long left = total - at;
-      long targetBytes = Math.clamp(left / ((long) PIECES_PER_SLOT * slots), leastBytes, mostBytes);
+      long targetBytes =
+          Math.clamp(left / ((long) PIECES_PER_SLOT * slots), minPieceBytes, maxPieceBytes);
       if (task < firstPieces) {
         targetBytes = Math.min(targetBytes, task == 0 ? firstBytes : PROBE_FACTOR * firstBytes);
       }
       long end =
-          wholeInputs ? packInputs(at, targetBytes) : withinRun(at, cutBytes(at, targetBytes));
+          wholeInputs
+              ? packInputs(at, targetBytes)
+              : withinRun(at, choosePieceEnd(at, targetBytes));
       pieces.add(new Piece(task, at, end - at));
       at = end;
     }
@@ -223,7 +226,7 @@ public final class PieceCutter {
     }
     long runs = (at - layout.start(input)) / Limits.RUN_BYTES + 1;
     long runEnd = layout.start(input) + Math.min(layout.sizeBytes(input), runs * Limits.RUN_BYTES);
-    return runEnd - end < leastBytes / 2 ? runEnd : end;
+    return runEnd - end < minPieceBytes / 2 ? runEnd : end;
   }
 
   /// Cuts a range into exactly `count` pieces, of about the same size.
@@ -239,7 +242,7 @@ public final class PieceCutter {
       int remaining = count - 1 - i;
       long end = remaining == 0 ? to : at + (to - at) / (remaining + 1);
       if (wholeInputs && remaining > 0) {
-        end = inputEdge(at, end, to, remaining);
+        end = nextInputBoundary(at, end, to, remaining);
       }
       pieces.add(new Piece(firstTask + i, at, end - at));
       at = end;
@@ -248,7 +251,7 @@ public final class PieceCutter {
 
   /// Returns the first input boundary after `targetEnd` that leaves `remaining` non-empty inputs
   /// before `to`.
-  private long inputEdge(long at, long targetEnd, long to, int remaining) {
+  private long nextInputBoundary(long at, long targetEnd, long to, int remaining) {
     long latest = to;
     int left = remaining;
     for (int i = layout.inputAt(to) - 1; i >= 0 && left > 0; i--) {
@@ -280,13 +283,13 @@ public final class PieceCutter {
   /// lets a later job with the same input reuse its pieces.
   ///
   /// @param input the input in which a piece of the wanted size would end
-  private long edgeNear(long at, long targetBytes, int input) {
+  private long inputBoundaryNear(long at, long targetBytes, int input) {
     long before = layout.start(input);
     if (before - at >= Math.max(1, targetBytes / 2)) {
       return before;
     }
     long after = before + layout.sizeBytes(input);
-    if (after - at <= Math.min(mostBytes, targetBytes + targetBytes / 2)) {
+    if (after - at <= Math.min(maxPieceBytes, targetBytes + targetBytes / 2)) {
       return after;
     }
     return 0;
@@ -294,7 +297,7 @@ public final class PieceCutter {
 
   /// Returns the end of all input, or the start of the last input if the preceding bytes already
   /// fill a piece. This keeps a tiny final input from sharing a piece with a large one.
-  private long lastEdge(long at, long targetBytes) {
+  private long finalPieceEnd(long at, long targetBytes) {
     long before = layout.start(layout.inputAt(layout.totalBytes() - 1));
     return before - at >= Math.max(1, targetBytes / 2) ? before : layout.totalBytes();
   }
@@ -311,11 +314,13 @@ public final class PieceCutter {
     return layout.totalBytes();
   }
 
-  private long cutBytes(long at, long targetBytes) {
+  private long choosePieceEnd(long at, long targetBytes) {
     long total = layout.totalBytes();
     long packed = packedEnd(at);
-    if (packed == total && total - at <= mostBytes && total - at - targetBytes < leastBytes / 2) {
-      return lastEdge(at, targetBytes); // avoids a tiny final piece
+    if (packed == total
+        && total - at <= maxPieceBytes
+        && total - at - targetBytes < minPieceBytes / 2) {
+      return finalPieceEnd(at, targetBytes); // avoids a tiny final piece
     }
     long end = Math.min(total, at + targetBytes);
     if (packed <= end) {
@@ -328,12 +333,13 @@ public final class PieceCutter {
     if (end == layout.start(input) + layout.sizeBytes(input)) {
       return end;
     }
-    long edge = edgeNear(at, targetBytes, input);
+    long edge = inputBoundaryNear(at, targetBytes, input);
     if (edge > 0) {
       return edge;
     }
     long runEnd = end - (end - layout.start(input)) % Limits.RUN_BYTES;
-    if (targetBytes >= Limits.RUN_BYTES && runEnd - at >= Math.max(leastBytes, targetBytes / 2)) {
+    if (targetBytes >= Limits.RUN_BYTES
+        && runEnd - at >= Math.max(minPieceBytes, targetBytes / 2)) {
       return runEnd;
     }
     for (int unit : new int[] {Limits.CHUNK_BYTES, Limits.FRAME_BYTES}) {

@@ -21,7 +21,7 @@ public interface JobContent {
   boolean hasAllCopies(Content content, StoragePolicy policy);
 
   /// The chunks that the store has lost.
-  LostChunks losses();
+  LostChunks lostChunks();
 
   /// Opens a result for a reader in the balancer's own process.
   ContentReader open(Stored stored);
@@ -40,7 +40,7 @@ public interface JobContent {
       }
 
       @Override
-      public LostChunks losses() {
+      public LostChunks lostChunks() {
         return store.losses();
       }
 
@@ -66,7 +66,7 @@ public interface JobContent {
       }
 
       @Override
-      public LostChunks losses() {
+      public LostChunks lostChunks() {
         return leases.losses();
       }
 

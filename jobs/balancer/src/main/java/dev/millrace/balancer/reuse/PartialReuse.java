@@ -42,8 +42,9 @@ public final class PartialReuse {
   /// @param key the key with which the new job must encrypt its own output, if it reuses encrypted
   ///   output
   /// @param takeOver the earlier result, and the task results that the new job copies from it
-  /// @param rest the pieces of the input that still have to be processed
-  public record Found(JobId from, Optional<WrappedKey> key, TakeOver takeOver, List<Piece> rest) {}
+  /// @param remainingPieces the pieces of the input that still have to be processed
+  public record Found(
+      JobId from, Optional<WrappedKey> key, TakeOver takeOver, List<Piece> remainingPieces) {}
 
   /// Returns the reuse that skips the most input, or empty if nothing can be reused.
   ///
@@ -52,7 +53,7 @@ public final class PartialReuse {
     if (job.call().stateForShiftedInputs(Bytes.EMPTY, 0).isEmpty()) {
       return Optional.empty();
     }
-    Sha256 kin = job.kin();
+    Sha256 kin = job.partialReuseDigest();
     Optional<Found> best = Optional.empty();
     long mostReusedBytes = 0;
     List<ReusableJob> candidates =
@@ -65,7 +66,7 @@ public final class PartialReuse {
       if (spec.isEmpty()) {
         continue; // The job has been removed since the search.
       }
-      ReusedParts taken =
+      ReusedParts reused =
           ReusedParts.plan(
               earlier.parts(),
               spec.get(),
@@ -74,12 +75,12 @@ public final class PartialReuse {
               job.layout(),
               job.call(),
               cut);
-      if (taken.inputBytes() > mostReusedBytes
+      if (reused.inputBytes() > mostReusedBytes
           && hasAllCopies(job, earlier)
           && new ReuseCheck(catalog)
               .allows(earlier.job().id(), job.spec().program(), job.spec().options())) {
-        mostReusedBytes = taken.inputBytes();
-        best = Optional.of(found(job, earlier, taken));
+        mostReusedBytes = reused.inputBytes();
+        best = Optional.of(found(job, earlier, reused));
       }
     }
     return best;
@@ -110,7 +111,7 @@ public final class PartialReuse {
     };
   }
 
-  private static Found found(Admitted job, ReusableJob earlier, ReusedParts taken) {
+  private static Found found(Admitted job, ReusableJob earlier, ReusedParts reused) {
     Optional<WrappedKey> key =
         switch (job.call().combine()) {
           case Combine.Aggregate _ -> Optional.empty();
@@ -120,7 +121,7 @@ public final class PartialReuse {
     return new Found(
         earlier.job().id(),
         key,
-        new TakeOver(ObjectRef.of(earlier.answer()), taken.results()),
-        taken.rest());
+        new TakeOver(ObjectRef.of(earlier.answer()), reused.results()),
+        reused.remainingPieces());
   }
 }

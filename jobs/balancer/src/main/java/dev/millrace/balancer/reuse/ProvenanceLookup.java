@@ -34,16 +34,16 @@ public final class ProvenanceLookup {
     this.catalog = catalog;
   }
 
-  /// Explains the origin of a job's result, listing up to `mostInputs` inputs starting at
+  /// Explains the origin of a job's result, listing up to `maxInputs` inputs starting at
   /// `firstInput`.
   ///
   /// @throws MillraceException NO_SUCH_JOB
-  public Explanation explain(JobId id, int firstInput, int mostInputs) {
+  public Explanation explain(JobId id, int firstInput, int maxInputs) {
     Job job = catalog.query(new CatalogQuery.GetJob(id));
     Job computed = computingJob(job);
     JobSpec spec = computed.spec();
     List<Explanation.Input> inputs = new ArrayList<>();
-    for (int i = firstInput; i < spec.inputs().size() && inputs.size() < mostInputs; i++) {
+    for (int i = firstInput; i < spec.inputs().size() && inputs.size() < maxInputs; i++) {
       ObjectRef ref = spec.inputs().get(i);
       inputs.add(new Explanation.Input(ref, spec.labels().get(i), sizeBytes(ref)));
     }
@@ -91,9 +91,10 @@ public final class ProvenanceLookup {
     List<Explanation.Ancestor> ancestors = new ArrayList<>();
     Optional<Provenance> from = job.provenance();
     while (from.isPresent() && ancestors.size() < MAX_ANCESTORS) {
-      Optional<JobId> whole = from.get().reusedFrom();
-      Optional<JobId> next = whole.or(from.get()::tookFrom);
-      next.ifPresent(id -> ancestors.add(new Explanation.Ancestor(id, whole.isPresent())));
+      Optional<JobId> fullyReusedFrom = from.get().reusedFrom();
+      Optional<JobId> next = fullyReusedFrom.or(from.get()::tookFrom);
+      next.ifPresent(
+          id -> ancestors.add(new Explanation.Ancestor(id, fullyReusedFrom.isPresent())));
       from = next.flatMap(this::find).flatMap(Job::provenance);
     }
     return ancestors;
@@ -109,7 +110,7 @@ public final class ProvenanceLookup {
   /// results bucket.
   ///
   /// @throws MillraceException NO_SUCH_JOB, or NO_SUCH_VERSION if an input was destroyed
-  public JobRequest again(JobId id) {
+  public JobRequest rerunRequest(JobId id) {
     Job computed = computingJob(catalog.query(new CatalogQuery.GetJob(id)));
     JobSpec spec = computed.spec();
     for (ObjectRef ref : spec.inputs()) {

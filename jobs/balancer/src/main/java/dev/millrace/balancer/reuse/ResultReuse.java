@@ -56,7 +56,7 @@ public final class ResultReuse {
   /// Completes job `id` from a recorded result and returns it, or returns empty if the job has to
   /// run.
   public Optional<JobProgress> completeFromRecord(JobId id, ValidatedRequest validated) {
-    Sha256 result = validated.result();
+    Sha256 result = validated.resultKey();
     if (catalog
         .query(new CatalogQuery.FindResult(result))
         .filter(found -> isReusableIn(found, validated.bucket()))
@@ -76,9 +76,12 @@ public final class ResultReuse {
                     validated.bucket(),
                     validated.key(),
                     validated.owner())));
-    job.ifPresent(given ->
-        LOG.info("event=job-reused job={} from={}", given.id(), given.reusedFrom().orElseThrow()));
-    return job.map(given -> JobViews.recorded(given, sizeBytes(given)));
+    job.ifPresent(completed ->
+        LOG.info(
+            "event=job-reused job={} from={}",
+            completed.id(),
+            completed.reusedFrom().orElseThrow()));
+    return job.map(completed -> JobViews.progressFromRecord(completed, sizeBytes(completed)));
   }
 
   /// Adds the notes of an ended job. A reused result carries the notes of the job that computed it.
@@ -131,7 +134,7 @@ public final class ResultReuse {
   /// Whether any file of a result is lost. The record doesn't include the files' bucket, so every
   /// bucket is searched for their prefix.
   private boolean hasLostFile(RecordedResult.Many result) {
-    LostChunks losses = store.losses();
+    LostChunks losses = store.lostChunks();
     if (!losses.anyMayBeLost()) {
       return false;
     }
@@ -149,7 +152,7 @@ public final class ResultReuse {
       while (next.isPresent() && !left.isEmpty()) {
         ListPage page = catalog.query(new CatalogQuery.ListObjects(next.get()));
         for (Listed file : page.entries()) {
-          if (left.remove(file.version()) && losses.affect(file.in(bucket.name()), catalog)) {
+          if (left.remove(file.version()) && losses.anyLostIn(file.in(bucket.name()), catalog)) {
             return true;
           }
         }

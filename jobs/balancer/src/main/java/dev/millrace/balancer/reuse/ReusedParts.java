@@ -39,9 +39,9 @@ import java.util.function.Function;
 /// group isn't reused if an empty input would precede it or be added to its end.
 ///
 /// @param results the results of the tasks that don't need to run
-/// @param rest the pieces that still have to run
+/// @param remainingPieces the pieces that still have to run
 /// @param inputBytes the number of input bytes that don't need to be read
-public record ReusedParts(List<TaskResult> results, List<Piece> rest, long inputBytes) {
+public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces, long inputBytes) {
   /// The maximum amount of task state stored with a result. More than this isn't worth the space in
   /// the catalog.
   static final long MAX_KEPT_STATE_BYTES = 2L << 20;
@@ -51,17 +51,17 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
 
   public ReusedParts {
     results = List.copyOf(results);
-    rest = List.copyOf(rest);
+    remainingPieces = List.copyOf(remainingPieces);
   }
 
   /// An input, and the label under which it appears in results.
   private record Token(ObjectRef ref, String label) {
     static List<Token> of(JobSpec spec) {
-      List<Token> tokens = new ArrayList<>(spec.inputs().size());
+      List<Token> newInputs = new ArrayList<>(spec.inputs().size());
       for (int i = 0; i < spec.inputs().size(); i++) {
-        tokens.add(new Token(spec.inputs().get(i), spec.labels().get(i)));
+        newInputs.add(new Token(spec.inputs().get(i), spec.labels().get(i)));
       }
-      return tokens;
+      return newInputs;
     }
   }
 
@@ -74,10 +74,10 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
   /// Describes the parts of a result that later jobs can reuse. Returns empty if there are none, or
   /// if too much state would have to be stored.
   ///
-  /// @param kin the digest shared by jobs that can reuse each other's parts
+  /// @param relatedJobsDigest the digest shared by jobs that can reuse each other's parts
   /// @param results the results of all pieces of the job's input
   public static Optional<AnswerParts> parts(
-      Sha256 kin, Call call, InputLayout layout, List<TaskResult> results) {
+      Sha256 relatedJobsDigest, Call call, InputLayout layout, List<TaskResult> results) {
     if (layout.totalBytes() == 0 || call.stateForShiftedInputs(Bytes.EMPTY, 0).isEmpty()) {
       return Optional.empty();
     }
@@ -104,39 +104,39 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
     }
     return keptBytes > MAX_KEPT_STATE_BYTES
         ? Optional.empty()
-        : Optional.of(new AnswerParts(kin, groups, Optional.empty()));
+        : Optional.of(new AnswerParts(relatedJobsDigest, groups, Optional.empty()));
   }
 
   /// Works out what a job can reuse from an earlier job with the same program and arguments.
   ///
-  /// @param before the earlier job. `jobResult` holds the extents of its result
-  /// @param now the new job
+  /// @param earlierSpec the earlier job. `earlierResult` holds the extents of its result
+  /// @param newSpec the new job
   /// @param layout the layout of the new job's inputs
   /// @param cut cuts some inputs into pieces, as if they were the job's only inputs
   static ReusedParts plan(
       AnswerParts parts,
-      JobSpec before,
-      Manifest jobResult,
-      JobSpec now,
+      JobSpec earlierSpec,
+      Manifest earlierResult,
+      JobSpec newSpec,
       InputLayout layout,
       Call call,
       Function<InputLayout, List<Piece>> cut) {
-    List<Token> old = Token.of(before);
-    List<Token> tokens = Token.of(now);
-    Map<Token, List<Group>> groupsByFirstInput = index(parts, old, call);
+    List<Token> earlierInputs = Token.of(earlierSpec);
+    List<Token> newInputs = Token.of(newSpec);
+    Map<Token, List<Group>> groupsByFirstInput = index(parts, earlierInputs, call);
     List<TaskResult> results = new ArrayList<>();
-    List<Piece> rest = new ArrayList<>();
+    List<Piece> remainingPieces = new ArrayList<>();
     long inputBytes = 0;
     int at = 0; // the first input that has no tasks yet
-    for (int input = 0; input < tokens.size(); ) {
-      Optional<Group> group = match(groupsByFirstInput, old, tokens, input, layout);
+    for (int input = 0; input < newInputs.size(); ) {
+      Optional<Group> group = match(groupsByFirstInput, earlierInputs, newInputs, input, layout);
       if (group.isEmpty()) {
         input++;
         continue;
       }
-      addGap(rest, results.size(), layout, at, input, cut);
-      int task = results.size() + rest.size();
-      for (TaskResult result : move(group.get(), jobResult, task, input, layout, call)) {
+      addGap(remainingPieces, results.size(), layout, at, input, cut);
+      int task = results.size() + remainingPieces.size();
+      for (TaskResult result : move(group.get(), earlierResult, task, input, layout, call)) {
         results.add(result);
         inputBytes += result.inputBytes();
       }
@@ -146,14 +146,14 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
     if (results.isEmpty()) {
       return NOTHING;
     }
-    addGap(rest, results.size(), layout, at, tokens.size(), cut);
-    return new ReusedParts(results, rest, inputBytes);
+    addGap(remainingPieces, results.size(), layout, at, newInputs.size(), cut);
+    return new ReusedParts(results, remainingPieces, inputBytes);
   }
 
   /// Adds the pieces for inputs that must be computed. `done` is the number of reused tasks before
   /// them.
   private static void addGap(
-      List<Piece> rest,
+      List<Piece> remainingPieces,
       int done,
       InputLayout layout,
       int from,
@@ -162,12 +162,13 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
     if (from < to) {
       for (Piece piece : cut.apply(part(layout, from, to))) {
         long offset = layout.start(from) + piece.offset();
-        rest.add(new Piece(done + rest.size(), offset, piece.lengthBytes()));
+        remainingPieces.add(new Piece(done + remainingPieces.size(), offset, piece.lengthBytes()));
       }
     }
   }
 
-  private static Map<Token, List<Group>> index(AnswerParts parts, List<Token> old, Call call) {
+  private static Map<Token, List<Group>> index(
+      AnswerParts parts, List<Token> earlierInputs, Call call) {
     Map<Token, List<Group>> groupsByFirstInput = new HashMap<>();
     int firstInput = 0;
     int firstExtent = 0;
@@ -177,7 +178,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
               .allMatch(piece -> call.stateForShiftedInputs(piece.state(), 0).isPresent());
       if (movable && group.inputBytes() > 0) {
         groupsByFirstInput
-            .computeIfAbsent(old.get(firstInput), _ -> new ArrayList<>())
+            .computeIfAbsent(earlierInputs.get(firstInput), _ -> new ArrayList<>())
             .add(new Group(group, firstInput, firstExtent));
       }
       firstInput += group.inputs();
@@ -189,19 +190,19 @@ public record ReusedParts(List<TaskResult> results, List<Piece> rest, long input
   /// Returns the largest reusable group that starts at the given input.
   private static Optional<Group> match(
       Map<Token, List<Group>> groupsByFirstInput,
-      List<Token> old,
-      List<Token> tokens,
+      List<Token> earlierInputs,
+      List<Token> newInputs,
       int input,
       InputLayout layout) {
     Optional<Group> best = Optional.empty();
-    for (Group group : groupsByFirstInput.getOrDefault(tokens.get(input), List.of())) {
+    for (Group group : groupsByFirstInput.getOrDefault(newInputs.get(input), List.of())) {
       int inputs = group.parts().inputs();
       boolean larger = best.isEmpty() || inputs > best.get().parts().inputs();
       if (larger
-          && input + inputs <= tokens.size()
-          && tokens
+          && input + inputs <= newInputs.size()
+          && newInputs
               .subList(input, input + inputs)
-              .equals(old.subList(group.firstInput(), group.firstInput() + inputs))
+              .equals(earlierInputs.subList(group.firstInput(), group.firstInput() + inputs))
           && isIndependent(layout, input, input + inputs)) {
         best = Optional.of(group);
       }

@@ -31,14 +31,14 @@ import java.util.stream.Collectors;
 /// and by [MissingAttempts]. Changes are saved along with the job's other catalog commands, so that
 /// a balancer that takes over can continue the history.
 ///
-/// The log keeps the first [#USUAL_ATTEMPTS] attempts. After that it keeps only
+/// The log keeps the first [#ALWAYS_KEPT_ATTEMPTS] attempts. After that it keeps only
 /// [unusual][TaskAttempt#unusual] ones (repeats, and those that ended without a result), up to
 /// [#MAX_ATTEMPTS] in all. The totals count every attempt. An attempt can also be *announced*,
 /// which means that it is saved before it is sent to its worker.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 public final class AttemptLog {
-  static final int USUAL_ATTEMPTS = 2000;
+  static final int ALWAYS_KEPT_ATTEMPTS = 2000;
   static final int MAX_ATTEMPTS = 4000;
   static final int DETAIL_CHARS = 200;
 
@@ -120,12 +120,13 @@ public final class AttemptLog {
   /// Marks an earlier balancer's attempt as running again. Returns false if that balancer didn't
   /// save the attempt.
   private boolean resumeSavedAttempt(AttemptId id) {
-    Optional<TaskAttempt> known = unfinished.stream().filter(one -> one.id().equals(id)).findAny();
-    known.ifPresent(attempt -> {
+    Optional<TaskAttempt> savedAttempt =
+        unfinished.stream().filter(one -> one.id().equals(id)).findAny();
+    savedAttempt.ifPresent(attempt -> {
       unfinished.remove(attempt);
       replace(attempt, attempt.with(Outcome.RUNNING, ""));
     });
-    return known.isPresent();
+    return savedAttempt.isPresent();
   }
 
   /// Changes the outcome of an earlier balancer's attempt.
@@ -158,7 +159,7 @@ public final class AttemptLog {
     boolean worthSaving =
         attempt.unusual()
             || index - firstIndex < FIRST_ATTEMPTS
-            || (index < USUAL_ATTEMPTS && !brief);
+            || (index < ALWAYS_KEPT_ATTEMPTS && !brief);
     if (!worthSaving || kept.size() >= MAX_ATTEMPTS) {
       return false;
     }
@@ -173,7 +174,7 @@ public final class AttemptLog {
   }
 
   /// Records the slot that a worker has reported for a running attempt.
-  public void slot(AttemptId id, int slot) {
+  public void recordSlot(AttemptId id, int slot) {
     TaskAttempt attempt = running.get(id);
     if (attempt != null && slot > 0 && slot != attempt.slot()) {
       replace(attempt, attempt.inSlot(slot));
@@ -187,7 +188,7 @@ public final class AttemptLog {
   }
 
   /// Adds an attempt's usage to the job's total.
-  public void used(ResourceUsage more) {
+  public void addUsage(ResourceUsage more) {
     usage = usage.plus(more);
   }
 
@@ -213,9 +214,9 @@ public final class AttemptLog {
   /// Records an attempt that a worker holds but that wasn't adopted. It is added only if the
   /// earlier balancer didn't save it, which can be known only while the log still keeps every
   /// attempt.
-  public void passedOver(InheritedAttempts.Item item, long now) {
+  public void recordNotAdopted(InheritedAttempts.Item item, long now) {
     AttemptId id = item.held().attempt();
-    if (nextIndex < USUAL_ATTEMPTS
+    if (nextIndex < ALWAYS_KEPT_ATTEMPTS
         && kept.values().stream().noneMatch(one -> one.id().equals(id))) {
       started(id, item.held().task(), item.piece(), item.worker(), false, Cause.ADOPTED, now);
       ended(id, Outcome.ABANDONED, "", now);
@@ -234,7 +235,7 @@ public final class AttemptLog {
       running.put(attempt.id(), attempt);
     }
     int index = attempt.index();
-    if (index < USUAL_ATTEMPTS
+    if (index < ALWAYS_KEPT_ATTEMPTS
         || kept.containsKey(index)
         || (attempt.unusual() && kept.size() < MAX_ATTEMPTS)) {
       kept.put(index, attempt);

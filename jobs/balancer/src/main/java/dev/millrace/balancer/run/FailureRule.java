@@ -16,9 +16,10 @@ import java.util.Set;
 ///
 /// @param clustered whether the job runs in a cluster, where a task can move to another worker and
 ///   outputs can be lost
-/// @param deaths how many workers may die while running a task before the task is set aside
-/// @param once whether to skip the retry when a task's program fails
-public record FailureRule(boolean clustered, int deaths, boolean once) {
+/// @param maxWorkerDeaths how many workers may die while running a task before the task is set
+///   aside
+/// @param noProgramRetry whether to skip the retry when a task's program fails
+public record FailureRule(boolean clustered, int maxWorkerDeaths, boolean noProgramRetry) {
   static final FailureRule ONE_MACHINE = new FailureRule(false, Integer.MAX_VALUE, false);
 
   /// The rule for plug-ins, external workers and unsandboxed commands, all of which can crash their
@@ -80,11 +81,11 @@ public record FailureRule(boolean clustered, int deaths, boolean once) {
   /// Returns a copy of this rule for a workflow step, which is not retried when its program fails,
   /// only when its worker is lost.
   public FailureRule forStep() {
-    return new FailureRule(clustered, deaths, true);
+    return new FailureRule(clustered, maxWorkerDeaths, true);
   }
 
   public boolean unconfined() {
-    return deaths == UNCONFINED.deaths;
+    return maxWorkerDeaths == UNCONFINED.maxWorkerDeaths;
   }
 
   public FailureKind kind(ErrorCode code) {
@@ -100,10 +101,10 @@ public record FailureRule(boolean clustered, int deaths, boolean once) {
     boolean again =
         switch (kind) {
           case LOST -> history.losses() < (clustered ? MAX_LOST_TRIES_IN_CLUSTER : MAX_LOST_TRIES);
-          case PROGRAM, LIMIT -> !once && history.faults() < PROGRAM_TRIES;
+          case PROGRAM, LIMIT -> !noProgramRetry && history.programFailures() < PROGRAM_TRIES;
           case FINAL -> false;
         };
-    return again && history.deaths() < deaths
+    return again && history.deaths() < maxWorkerDeaths
         ? OptionalLong.of(kind == FailureKind.LOST ? history.losses() * RETRY_NANOS : 0)
         : OptionalLong.empty();
   }

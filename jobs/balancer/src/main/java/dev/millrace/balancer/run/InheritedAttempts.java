@@ -26,7 +26,7 @@ public final class InheritedAttempts {
 
     /// Returns the message that tells the worker to drop this attempt. A finished attempt is
     /// released rather than discarded, because an earlier balancer may have recorded its result.
-    public WorkerDirective refusal() {
+    public WorkerDirective dropDirective() {
       return held.result().isPresent()
           ? new WorkerDirective.Release(worker, List.of(held.attempt()))
           : new WorkerDirective.Discard(worker, held.attempt());

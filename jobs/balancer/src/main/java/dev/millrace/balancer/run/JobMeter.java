@@ -54,7 +54,7 @@ final class JobMeter {
             ? RemainingTimeEstimator.remaining(
                 total - done + laterBytes(stage),
                 stage.paces(now),
-                stage.pacesToCome(),
+                stage.expectedPaceSamples(),
                 Math.min(usableSlots, stage.waitingTasks() + stage.runningTasks()))
             : Optional.empty();
     return new JobProgress(

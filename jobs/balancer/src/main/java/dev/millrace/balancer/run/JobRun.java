@@ -76,7 +76,7 @@ public final class JobRun {
   private int refusals;
 
   /// The stage shown to users. A reduction is shown as the end of the preceding stage.
-  private StageRun shown;
+  private StageRun shownStage;
 
   private long revision;
 
@@ -94,7 +94,7 @@ public final class JobRun {
             ? Optional.of(new OutputFileSet(job.spec().outputKey()))
             : Optional.empty();
     this.stage = new StageRun(0, rest, done);
-    this.shown = stage;
+    this.shownStage = stage;
     stages.add(stage);
     this.phase = stage.complete() ? afterStage() : new Phase.Running(Optional.empty());
     files.ifPresent(fileSet -> done.forEach(fileSet::add));
@@ -154,7 +154,7 @@ public final class JobRun {
   }
 
   /// Whether the job has returned to an earlier stage to recompute its lost outputs.
-  public boolean wentBack() {
+  public boolean redoingStage() {
     return stage.stage() < stages.size() - 1;
   }
 
@@ -215,7 +215,7 @@ public final class JobRun {
     if (ended()) {
       return;
     }
-    if (combine instanceof Combine.Stages && stage.departsFromLost(result)) {
+    if (combine instanceof Combine.Stages && stage.differsFromLostResult(result)) {
       // Later stages were planned from the lost result, and may have finished tasks.
       if (!stopping()) {
         stop(Optional.of(JobViews.notRepeatable(result.id())), now);
@@ -245,17 +245,17 @@ public final class JobRun {
   /// Reruns finished pieces whose results can't be trusted, and then any reduction.
   ///
   /// @return whether there were any such pieces
-  public boolean withdraw(Predicate<TaskResult> doubted) {
+  public boolean withdraw(Predicate<TaskResult> untrusted) {
     if (stopping()
         || ended()
         || cancelled()
-        || stages.getFirst().finishedResults().stream().noneMatch(doubted)) {
+        || stages.getFirst().finishedResults().stream().noneMatch(untrusted)) {
       return false;
     }
     stages.subList(1, stages.size()).clear();
     unrecorded.removeIf(result -> result.stage() > 0);
     switchToStage(0);
-    repeat(doubted, TaskAttempt.Cause.CHECK);
+    repeat(untrusted, TaskAttempt.Cause.CHECK);
     return true;
   }
 
@@ -265,7 +265,7 @@ public final class JobRun {
   public void failed(Piece piece, TaskFailure how, long now) {
     stage.stopped(piece.task());
     if (phase instanceof Phase.Running running) {
-      stage.updateHistory(piece.task(), history -> history.failed(how));
+      stage.updateHistory(piece.task(), history -> history.afterFailure(how));
       rule.pauseNanos(stage.history(piece.task()), how.kind())
           .ifPresentOrElse(
               pause -> stage.waitAgain(piece, now + pause), () -> setAside(running, how, now));
@@ -339,7 +339,7 @@ public final class JobRun {
 
   private void switchToStage(int number) {
     stage = stages.get(number);
-    shown = reducing() ? shown : stage;
+    shownStage = reducing() ? shownStage : stage;
   }
 
   private void enter(Phase next) {
@@ -404,7 +404,7 @@ public final class JobRun {
   }
 
   /// Returns the next catalog operation that the job needs.
-  public CatalogAction action(long now) {
+  public CatalogAction nextAction(long now) {
     CatalogAction await = new CatalogAction.Await();
     if (!backoff.isDue(now)) {
       return await;
@@ -450,7 +450,7 @@ public final class JobRun {
     }
     boolean keep = stage.stage() + stage.finishedTasks() > 0;
     ErrorMessage message =
-        keep ? JobViews.setAside(job.id(), stage, why) : JobViews.failed(job.id(), why);
+        keep ? JobViews.tasksFailedError(job.id(), stage, why) : JobViews.failed(job.id(), why);
     return new CatalogAction.End(JobState.FAILED, message, List.copyOf(failures), keep);
   }
 
@@ -465,7 +465,7 @@ public final class JobRun {
   /// Returns a task's result for streaming, but only once it is recorded. Until then, another
   /// balancer could compute different bytes, and the reader would mix two results.
   public Optional<TaskResult> readable(int task) {
-    return stage.result(task).filter(result -> ended() || !unrecorded.mayLack(result));
+    return stage.result(task).filter(result -> ended() || !unrecorded.mayBeUnrecorded(result));
   }
 
   /// Asks for a finished task to be recorded at once, because a reader is waiting for it.
@@ -485,7 +485,7 @@ public final class JobRun {
     unrecorded.recorded(count, now);
     refusals = 0;
     backoff.reset();
-    if (planning() && wentBack() && unrecorded.isEmpty()) {
+    if (planning() && redoingStage() && unrecorded.isEmpty()) {
       switchToStage(stage.stage() + 1);
       enter(new Phase.Running(Optional.empty()));
       revision++;
@@ -562,7 +562,7 @@ public final class JobRun {
   }
 
   public void tick(long now) {
-    if (meter.tick(shown, now)) {
+    if (meter.tick(shownStage, now)) {
       revision++;
     }
   }
@@ -583,12 +583,12 @@ public final class JobRun {
         job.spec().options().volunteers().wanted()
             ? job.with(VolunteerWork.of(stages.getFirst().finishedResults().stream()))
             : job;
-    JobProgress progress = meter.progress(seen, revision, shown, goesOn, now, usableSlots);
+    JobProgress progress = meter.progress(seen, revision, shownStage, goesOn, now, usableSlots);
     return ended() ? JobViews.withNotes(progress, this::notes) : progress;
   }
 
   private List<String> notes() {
     List<TaskResult> pieces = stages.getFirst().finishedResults();
-    return RunNotes.ofTasks(job.spec().program(), pieces, stage.finishedResults());
+    return RunNotes.fromTaskCounters(job.spec().program(), pieces, stage.finishedResults());
   }
 }

@@ -28,14 +28,14 @@ public final class JobViews {
   /// exact as a double for JSON clients.
   static final long ENDED_REVISION = (1L << 53) - 1;
 
-  /// The attempt number in the failure that `suspect` builds, which is recorded after the node has
-  /// crashed for the second time.
+  /// The attempt number in the failure that `suspectedCrashFailure` builds, which is recorded after
+  /// the node has crashed for the second time.
   private static final int SUSPECT_ATTEMPT = 2;
 
   private JobViews() {}
 
   /// Returns the progress of a job that is known only from its catalog record.
-  public static JobProgress recorded(Job job, long outputBytes) {
+  public static JobProgress progressFromRecord(Job job, long outputBytes) {
     long revision = job.state().ended() ? ENDED_REVISION : 0;
     return new JobProgress(
         JobInfo.of(job),
@@ -57,13 +57,15 @@ public final class JobViews {
   /// Adds the notes of an ended job: those from its program's processes, and any about changed
   /// files that it overwrote.
   ///
-  /// @param ofTasks supplies the notes from the processes. It is called only if the program starts
-  ///   processes
+  /// @param fromTaskCounters supplies the notes from the processes. It is called only if the
+  ///   program starts processes
   public static JobProgress withNotes(JobProgress ended, Supplier<List<String>> ofTasks) {
     Program program = ended.job().spec().program();
     List<String> notes =
         new ArrayList<>(
-            program.startsProcesses() ? RunNotes.all(program, ofTasks.get()) : ended.notes());
+            program.startsProcesses()
+                ? RunNotes.withCommandNotes(program, ofTasks.get())
+                : ended.notes());
     ended.job().provenance().stream()
         .flatMap(from -> from.notes().stream())
         .filter(Overwrite::isNote)
@@ -71,7 +73,7 @@ public final class JobViews {
     return ended.withNotes(notes);
   }
 
-  public static JobProgress ended(JobProgress last) {
+  public static JobProgress finalProgress(JobProgress last) {
     return new JobProgress(
         last.job(),
         ENDED_REVISION,
@@ -92,7 +94,7 @@ public final class JobViews {
   /// Returns the error for a failed job whose finished tasks are kept.
   ///
   /// @param first the error of the first task that failed
-  static ErrorMessage setAside(JobId id, StageRun stage, ErrorMessage first) {
+  static ErrorMessage tasksFailedError(JobId id, StageRun stage, ErrorMessage first) {
     String text =
         "job %s: %s of %s tasks failed: %s, then run 'millrace retry %s --failed' to rerun only those tasks"
             .formatted(id, stage.setAsideTasks(), stage.tasks(), first.text(), id);
@@ -136,7 +138,7 @@ public final class JobViews {
   /// fault is unknown, so the failure covers the first range of input that isn't finished.
   ///
   /// @param inputBytes the job's total input size
-  public static TaskFailure suspect(
+  public static TaskFailure suspectedCrashFailure(
       List<TaskResult> done, long inputBytes, NodeId node, ErrorMessage why) {
     List<TaskResult> pieces =
         done.stream()

@@ -57,7 +57,7 @@ public final class MissingAttempts {
     return new Piece(attempt.task().task(), attempt.inputOffset(), attempt.inputBytes());
   }
 
-  private static boolean waits(TaskAttempt attempt, StageRun stage) {
+  private static boolean isWaitingIn(TaskAttempt attempt, StageRun stage) {
     return attempt.task().stage() == stage.stage() && stage.waits(piece(attempt));
   }
 
@@ -67,7 +67,7 @@ public final class MissingAttempts {
   public void countCrashes(JobRun run, List<InheritedAttempts.Item> held, long now) {
     StageRun stage = run.stage();
     for (TaskAttempt attempt : unresolved) {
-      if (waits(attempt, stage)) {
+      if (isWaitingIn(attempt, stage)) {
         int task = attempt.task().task();
         if (attempt.cause() == TaskAttempt.Cause.TRIAL && stage.history(task).deaths() == 0) {
           stage.updateHistory(task, history -> history.plusDeaths(1));
@@ -110,14 +110,14 @@ public final class MissingAttempts {
 
   /// Once the grace period is over, sets aside the tasks that have crashed too many workers.
   public void setAsideCrashingTasks(JobRun run, long now) {
-    if (missing.isEmpty() || now - blamedNanos < GRACE_NANOS || run.wentBack()) {
+    if (missing.isEmpty() || now - blamedNanos < GRACE_NANOS || run.redoingStage()) {
       return;
     }
     for (TaskAttempt attempt :
         missing.values().stream().map(CrashedAttempt::attempt).toList().reversed()) {
       Piece piece = piece(attempt);
       int deaths = run.stage().history(piece.task()).deaths();
-      if (waits(attempt, run.stage()) && deaths >= run.rule().deaths()) {
+      if (isWaitingIn(attempt, run.stage()) && deaths >= run.rule().maxWorkerDeaths()) {
         ErrorMessage error = JobViews.crashedWorkersError(attempt.task(), deaths);
         run.started(piece.task(), now);
         run.failed(

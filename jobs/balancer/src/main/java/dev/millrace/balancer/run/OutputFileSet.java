@@ -126,7 +126,7 @@ public final class OutputFileSet {
   /// Returns the files to publish for a completed job.
   ///
   /// @param results the results of all tasks, in order
-  public static List<PublishedFile> of(Job job, List<TaskResult> results) {
+  public static List<PublishedFile> filesToPublish(Job job, List<TaskResult> results) {
     List<PublishedFile> files = new ArrayList<>();
     for (TaskResult result : results) {
       List<Extent> extents = result.output().extents();

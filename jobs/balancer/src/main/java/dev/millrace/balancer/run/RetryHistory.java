@@ -10,14 +10,19 @@ import java.util.Set;
 
 /// The retry state of a task that needs more than one attempt.
 ///
-/// @param tried the latest try, or the one that the task is waiting for
+/// @param currentTry the latest try, or the one that the task is waiting for
 /// @param cause the reason for that try
 /// @param losses the number of attempts that were lost
-/// @param faults the number of attempts whose program failed or hit a limit
+/// @param programFailures the number of attempts whose program failed or hit a limit
 /// @param deaths the number of workers that died while running the task
 /// @param failedOn the workers that ran the failed attempts
 public record RetryHistory(
-    Try tried, Cause cause, int losses, int faults, int deaths, Set<NodeId> failedOn) {
+    Try currentTry,
+    Cause cause,
+    int losses,
+    int programFailures,
+    int deaths,
+    Set<NodeId> failedOn) {
   public static final RetryHistory NONE =
       new RetryHistory(Try.FIRST, Cause.FIRST, 0, 0, 0, Set.of());
 
@@ -30,23 +35,24 @@ public record RetryHistory(
   }
 
   public RetryHistory next(Cause why) {
-    Try next = new Try(Math.min(HIGHEST_TRY, tried.number() + 1), tried.limitFactor());
-    return new RetryHistory(next, why, losses, faults, deaths, failedOn);
+    Try next = new Try(Math.min(HIGHEST_TRY, currentTry.number() + 1), currentTry.limitFactor());
+    return new RetryHistory(next, why, losses, programFailures, deaths, failedOn);
   }
 
-  public RetryHistory failed(TaskFailure how) {
+  public RetryHistory afterFailure(TaskFailure how) {
     Set<NodeId> nodes = new HashSet<>(failedOn);
     nodes.add(how.node());
     Try limited =
         how.kind() == FailureKind.LIMIT
-            ? new Try(tried.number(), FailureRule.RETRY_LIMIT_FACTOR)
-            : tried;
+            ? new Try(currentTry.number(), FailureRule.RETRY_LIMIT_FACTOR)
+            : currentTry;
     return how.kind() == FailureKind.LOST
-        ? new RetryHistory(limited, cause, losses + 1, faults, deaths, nodes)
-        : new RetryHistory(limited, cause, losses, faults + 1, deaths, nodes);
+        ? new RetryHistory(limited, cause, losses + 1, programFailures, deaths, nodes)
+        : new RetryHistory(limited, cause, losses, programFailures + 1, deaths, nodes);
   }
 
   public RetryHistory plusDeaths(int more) {
-    return new RetryHistory(tried, cause, losses, faults, Math.max(0, deaths + more), failedOn);
+    return new RetryHistory(
+        currentTry, cause, losses, programFailures, Math.max(0, deaths + more), failedOn);
   }
 }

@@ -47,7 +47,7 @@ public final class StageRun {
   static final long STALL_NANOS = 60_000_000_000L;
 
   /// The time that a piece is assumed to take when no speed has been measured.
-  private static final long USUAL_PIECE_NANOS = 2_000_000_000L;
+  private static final long DEFAULT_PIECE_NANOS = 2_000_000_000L;
 
   private static final long BRIEF_NANOS = 5 * NANOS_PER_MILLI;
 
@@ -85,9 +85,9 @@ public final class StageRun {
 
   private int finished;
   private int setAside;
-  private int inOrder;
+  private int finishedPrefixTasks;
   private long finishedBytes;
-  private long bytesInOrder;
+  private long finishedPrefixOutputBytes;
 
   /// Creates a stage, some of whose tasks may already be finished.
   ///
@@ -194,8 +194,8 @@ public final class StageRun {
   }
 
   /// Which try of a task is its next, or is running.
-  public Try attempt(int task) {
-    return history(task).tried();
+  public Try currentTry(int task) {
+    return history(task).currentTry();
   }
 
   public RetryHistory history(int task) {
@@ -241,12 +241,12 @@ public final class StageRun {
   }
 
   private void countInOrder() {
-    for (; inOrder < results.length; inOrder++) {
-      TaskResult next = results[inOrder];
+    for (; finishedPrefixTasks < results.length; finishedPrefixTasks++) {
+      TaskResult next = results[finishedPrefixTasks];
       if (next == null) {
         break;
       }
-      bytesInOrder += next.output().sizeBytes();
+      finishedPrefixOutputBytes += next.output().sizeBytes();
     }
   }
 
@@ -262,14 +262,14 @@ public final class StageRun {
   }
 
   /// Requeues a task that didn't crash its latest worker, and resets its count of worker deaths.
-  private void waitBlameless(Piece piece, TaskAttempt.Cause cause) {
+  private void requeueWithoutBlame(Piece piece, TaskAttempt.Cause cause) {
     updateHistory(piece.task(), before -> before.plusDeaths(-before.deaths()));
     waitAgain(piece, cause);
   }
 
   /// Requeues all running tasks.
   void interrupt() {
-    running.values().forEach(task -> waitBlameless(task.piece, TaskAttempt.Cause.RETRY));
+    running.values().forEach(task -> requeueWithoutBlame(task.piece, TaskAttempt.Cause.RETRY));
     running.clear();
   }
 
@@ -285,21 +285,22 @@ public final class StageRun {
         results[result.task()] = null;
         finished--;
         finishedBytes -= result.inputBytes();
-        waitBlameless(new Piece(result.task(), result.inputOffset(), result.inputBytes()), cause);
+        requeueWithoutBlame(
+            new Piece(result.task(), result.inputOffset(), result.inputBytes()), cause);
       }
     }
     if (wasComplete) {
       gone.forEach(result -> lostWhenComplete.put(result.task(), result));
     }
-    inOrder = 0;
-    bytesInOrder = 0;
+    finishedPrefixTasks = 0;
+    finishedPrefixOutputBytes = 0;
     countInOrder();
     return gone;
   }
 
   /// Whether a recomputed result differs, in a way that could affect the planning of later stages,
   /// from the lost result that had completed the stage.
-  boolean departsFromLost(TaskResult result) {
+  boolean differsFromLostResult(TaskResult result) {
     TaskResult lost = lostWhenComplete.get(result.task());
     return lost != null
         && (!lost.state().equals(result.state())
@@ -376,7 +377,7 @@ public final class StageRun {
 
   /// The output size of the finished tasks before the first unfinished one.
   long bytesInOrder() {
-    return bytesInOrder;
+    return finishedPrefixOutputBytes;
   }
 
   /// Sets the pace that earlier jobs had.
@@ -397,24 +398,25 @@ public final class StageRun {
   }
 
   /// Whether the speed of at least one of this stage's tasks has been measured.
-  public boolean measured() {
+  public boolean hasMeasuredPace() {
     return !paces.isEmpty();
   }
 
   /// Whether a piece is expected to take under 5 ms, about as long as exchanging a few messages.
   public boolean isShortPiece(Piece piece) {
-    return measured() && expectedNanos(piece) < BRIEF_NANOS;
+    return hasMeasuredPace() && expectedNanos(piece) < BRIEF_NANOS;
   }
 
   /// How long a piece takes at the mean pace.
   public long expectedNanos(Piece piece) {
-    return (measured() ? Optional.of(paceSum) : expected)
+    return (hasMeasuredPace() ? Optional.of(paceSum) : expected)
         .map(pace -> pace.nanosFor(piece.lengthBytes()))
-        .orElse(USUAL_PIECE_NANOS);
+        .orElse(DEFAULT_PIECE_NANOS);
   }
 
   /// Returns the median duration of the most recently finished tasks. The durations of tasks
-  /// smaller than `piece` are first scaled up to its size. Call this only if [#measured] is true.
+  /// smaller than `piece` are first scaled up to its size. Call this only if [#hasMeasuredPace] is
+  /// true.
   public long medianNanos(Piece piece) {
     return paces.stream()
         .mapToLong(pace -> Math.max(pace.nanos(), pace.nanosFor(piece.lengthBytes())))
@@ -424,7 +426,7 @@ public final class StageRun {
 
   /// The number of speed samples that an estimate can expect. One is enough if the speed is known
   /// from earlier jobs.
-  int pacesToCome() {
+  int expectedPaceSamples() {
     return expected.isPresent() ? 1 : results.length;
   }
 

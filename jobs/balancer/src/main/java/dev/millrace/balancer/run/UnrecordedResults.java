@@ -51,7 +51,7 @@ public final class UnrecordedResults {
   }
 
   /// Whether the catalog may lack this result.
-  boolean mayLack(TaskResult result) {
+  boolean mayBeUnrecorded(TaskResult result) {
     return dropped || results.contains(result);
   }
 

@@ -72,18 +72,18 @@ final class AttemptTable {
         && job.run
             .attempts()
             .requestImmediateSave(attempt.id, job.run.stage().isShortPiece(choice.piece()))) {
-      job.unsent.put(attempt.id, start);
+      job.unsentOrders.put(attempt.id, start);
     } else {
       directives.accept(start);
     }
   }
 
   /// Sends a job's held-back orders whose attempts have now been saved in the catalog.
-  void sendAnnounced(LiveJob job, long now) {
-    for (WorkerDirective.Start start : List.copyOf(job.unsent.values())) {
+  void sendSavedOrders(LiveJob job, long now) {
+    for (WorkerDirective.Start start : List.copyOf(job.unsentOrders.values())) {
       LiveAttempt attempt = Objects.requireNonNull(attempts.get(start.order().attempt()));
       if (!attempt.worker.suspect && !job.run.attempts().announced().contains(attempt.id)) {
-        job.unsent.remove(attempt.id);
+        job.unsentOrders.remove(attempt.id);
         attempt.startedNanos = now;
         directives.accept(start);
       }
@@ -108,11 +108,11 @@ final class AttemptTable {
     if (job.runsCommands()) {
       worker.commands.add(attempt);
     }
-    worker.trials += attempt.onTrial ? 1 : 0;
+    worker.attemptsOnTrial += attempt.onTrial ? 1 : 0;
     worker.countAttempts(job, 1);
-    boolean local = job.holders(choice.piece()).contains(worker.node());
+    boolean local = job.inputNodes(choice.piece()).contains(worker.node());
     if (local) {
-      job.placement.foundLocal(worker.node());
+      job.placement.resetLocalityWait(worker.node());
     }
     job.run
         .attempts()
@@ -141,10 +141,10 @@ final class AttemptTable {
       return;
     }
     attempt.live.run.stage().read(attempt.piece.task(), status.bytesRead(), now);
-    attempt.live.run.attempts().slot(attempt.id, status.slot());
+    attempt.live.run.attempts().recordSlot(attempt.id, status.slot());
     attempt.expectedToWait &= status.slot() == 0;
-    if (attempt.waitsForRoom != status.waitsForRoom()) {
-      attempt.waitsForRoom = status.waitsForRoom();
+    if (attempt.waitsForResources != status.waitsForRoom()) {
+      attempt.waitsForResources = status.waitsForRoom();
       attempt.live.run.touch();
     }
   }
@@ -164,7 +164,7 @@ final class AttemptTable {
       return Optional.empty();
     }
     if (!attempt.worker.offer.foreign()) {
-      attempt.live.run.attempts().used(report.usage());
+      attempt.live.run.attempts().addUsage(report.usage());
     }
     switch (report) {
       case TaskReport.LeftSlot _ -> {
@@ -203,22 +203,23 @@ final class AttemptTable {
   /// invalid or must first be confirmed by a second computation.
   private Optional<TaskResult> finish(LiveAttempt attempt, TaskResult result, long now) {
     LiveJob job = attempt.live;
-    Optional<String> flaw = attempt.rejectionReason(result);
-    if (flaw.isPresent()) {
+    Optional<String> rejectionReason = attempt.rejectionReason(result);
+    if (rejectionReason.isPresent()) {
       directives.accept(new WorkerDirective.Discard(attempt.worker.node(), attempt.id));
       String message =
           "task %s: the result of node %s %s: look at that node's log"
-              .formatted(attempt.task, attempt.worker.node().brief(), flaw.get());
+              .formatted(attempt.task, attempt.worker.node().brief(), rejectionReason.get());
       var error = ErrorMessage.of(ErrorCode.UNAVAILABLE, message);
       fail(attempt, attempt.failure(FailureKind.LOST, error, ""), Outcome.REFUSED, now);
       refusedReports++;
       return Optional.empty();
     }
     attempt.worker.losses.reset();
-    job.run.attempts().slot(attempt.id, result.slot());
-    Optional<TaskResult> judged = job.verifier.verify(result, attempt.worker.offer);
-    judged.ifPresentOrElse(winner -> accept(attempt, winner, now), () -> awaitCheck(attempt, now));
-    return judged;
+    job.run.attempts().recordSlot(attempt.id, result.slot());
+    Optional<TaskResult> verified = job.verifier.verify(result, attempt.worker.offer);
+    verified.ifPresentOrElse(
+        winner -> accept(attempt, winner, now), () -> awaitCheck(attempt, now));
+    return verified;
   }
 
   /// Discards a result that must be checked by a second computation, keeping only its digest. If
@@ -240,7 +241,7 @@ final class AttemptTable {
     for (LiveAttempt loser : List.copyOf(job.attemptsOf(attempt.piece.task()))) {
       discard(loser, Outcome.SUPERSEDED, "node " + result.node().brief() + " finished first", now);
     }
-    job.unreleased.add(new LiveJob.AcceptedAttempt(attempt.id, result));
+    job.unreleasedResults.add(new LiveJob.AcceptedAttempt(attempt.id, result));
     job.run.finished(result, now);
   }
 
@@ -254,20 +255,20 @@ final class AttemptTable {
     if (failure.kind() == FailureKind.LOST) {
       job.placement.avoid(failure.node(), now);
       if (!attempt.cancelled) {
-        attempt.worker.losses.lost(attempt.startedNanos, failure.message(), now);
+        attempt.worker.losses.recordLoss(attempt.startedNanos, failure.message(), now);
       }
     } else {
       attempt.worker.losses.reset();
     }
     if (job.attempts.containsKey(task)) {
-      job.run.stage().updateHistory(task, history -> history.failed(failure));
+      job.run.stage().updateHistory(task, history -> history.afterFailure(failure));
     } else {
       job.run.failed(attempt.piece, failure, now);
     }
   }
 
   /// Records that a worker has stopped responding, or has started responding again.
-  void suspected(WorkerLoad worker, boolean suspect, long now) {
+  void setSuspect(WorkerLoad worker, boolean suspect, long now) {
     if (worker.suspect != suspect) {
       worker.suspect = suspect;
       for (LiveAttempt attempt : attemptsOn(worker)) {
@@ -278,7 +279,7 @@ final class AttemptTable {
   }
 
   /// Ends the attempts of a worker that is gone.
-  void lost(WorkerLoad worker, long now) {
+  void onWorkerLost(WorkerLoad worker, long now) {
     for (LiveAttempt attempt : attemptsOn(worker)) {
       boolean blamed =
           !worker.volunteer() && (worker.suspect ? attempt.blamed : attempt.computing());
@@ -291,17 +292,17 @@ final class AttemptTable {
               .stage()
               .updateHistory(attempt.piece.task(), history -> history.plusDeaths(1));
         }
-        boolean noted = blamed && attempt.live.run.rule().unconfined();
-        fail(attempt, loss(attempt), noted ? Outcome.BLAMED : Outcome.LOST, now);
+        boolean recordBlame = blamed && attempt.live.run.rule().unconfined();
+        fail(attempt, workerLostFailure(attempt), recordBlame ? Outcome.BLAMED : Outcome.LOST, now);
       }
     }
   }
 
-  private static TaskFailure loss(LiveAttempt attempt) {
+  private static TaskFailure workerLostFailure(LiveAttempt attempt) {
     JobRun run = attempt.live.run;
     int deaths = run.stage().history(attempt.piece.task()).deaths();
 
-    return deaths >= run.rule().deaths()
+    return deaths >= run.rule().maxWorkerDeaths()
         ? attempt.failure(
             FailureKind.PROGRAM, JobViews.crashedWorkersError(attempt.task, deaths), "")
         : attempt.failure(
@@ -322,7 +323,7 @@ final class AttemptTable {
   /// at once, so that the job doesn't wait for them.
   void cancel(LiveJob job, long now) {
     for (LiveAttempt attempt : job.allAttempts()) {
-      if (attempt.worker.suspect || !attempt.sent()) {
+      if (attempt.worker.suspect || !attempt.isOrderSent()) {
         discard(attempt, Outcome.CANCELLED, "", now);
         if (!job.attempts.containsKey(attempt.piece.task())) {
           job.run.stage().stopped(attempt.piece.task());
@@ -342,18 +343,18 @@ final class AttemptTable {
   /// Lets the workers forget results that have been recorded in the catalog.
   void release(LiveJob job) {
     Map<NodeId, List<AttemptId>> recorded = new HashMap<>();
-    while (job.unreleased.size() > job.run.unrecordedTasks()) {
-      LiveJob.AcceptedAttempt onResultAccepted = job.unreleased.removeFirst();
+    while (job.unreleasedResults.size() > job.run.unrecordedTasks()) {
+      LiveJob.AcceptedAttempt accepted = job.unreleasedResults.removeFirst();
       recorded
-          .computeIfAbsent(onResultAccepted.result().node(), _ -> new ArrayList<>())
-          .add(onResultAccepted.attempt());
+          .computeIfAbsent(accepted.result().node(), _ -> new ArrayList<>())
+          .add(accepted.attempt());
     }
     recorded.forEach((node, ids) -> directives.accept(new WorkerDirective.Release(node, ids)));
   }
 
   private void discard(LiveAttempt attempt, Outcome outcome, String detail, long now) {
     detach(attempt, outcome, detail, now);
-    if (attempt.sent()) {
+    if (attempt.isOrderSent()) {
       directives.accept(new WorkerDirective.Discard(attempt.worker.node(), attempt.id));
     } else {
       remove(attempt);
@@ -374,7 +375,7 @@ final class AttemptTable {
   /// Removes an attempt from its worker, and frees its place.
   private void remove(LiveAttempt attempt) {
     attempts.remove(attempt.id);
-    attempt.live.unsent.remove(attempt.id);
+    attempt.live.unsentOrders.remove(attempt.id);
     leavePlace(attempt);
     attempt.worker.countAttempts(attempt.live, -1);
   }
@@ -384,7 +385,7 @@ final class AttemptTable {
       attempt.holdsPlace = false;
       attempt.worker.takenPlaces--;
       attempt.worker.commands.remove(attempt);
-      attempt.worker.trials -= attempt.onTrial ? 1 : 0;
+      attempt.worker.attemptsOnTrial -= attempt.onTrial ? 1 : 0;
     }
   }
 }

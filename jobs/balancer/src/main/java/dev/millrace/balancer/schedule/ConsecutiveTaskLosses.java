@@ -30,7 +30,7 @@ final class ConsecutiveTaskLosses {
   private long lastRoundNanos;
   private String lastError = "";
 
-  void lost(long startedNanos, String error, long now) {
+  void recordLoss(long startedNanos, String error, long now) {
     if (tasks++ == 0) {
       firstRoundNanos = now;
     }

@@ -31,7 +31,7 @@ import java.util.function.Function;
 /// @param allSlots the total number of slots on all workers
 record FairShare(WorkerLoad worker, int allSlots, long now) {
   /// How long a job counts as recently started.
-  static final long YOUNG_NANOS = TimeUnit.SECONDS.toNanos(10);
+  static final long RECENT_START_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /// A job counts as small if its input per slot is at most this size.
   private static final long SMALL_BYTES_PER_SLOT = 64 * ByteUnits.MIB;
@@ -57,13 +57,13 @@ record FairShare(WorkerLoad worker, int allSlots, long now) {
   <T> Optional<T> next(
       SequencedCollection<LiveJob> jobs, Function<LiveJob, Optional<T>> nextTaskOf) {
     Optional<T> next = Optional.empty();
-    if (!worker.placeFree()) {
+    if (!worker.canAcceptTask()) {
       return next;
     }
     LiveJob best = null;
     for (LiveJob live :
         worker.onlyReservedPlacesLeft()
-            ? jobs.reversed().stream().takeWhile(this::young).toList()
+            ? jobs.reversed().stream().takeWhile(this::startedRecently).toList()
             : jobs) {
       if ((worker.slotFree() || mayUseExtraPlace(live))
           && (best == null || ORDER.compare(live, best) < 0)) {
@@ -89,10 +89,10 @@ record FairShare(WorkerLoad worker, int allSlots, long now) {
     boolean mayUseUnreservedPlace =
         !worker.onlyReservedPlacesLeft() && (live.run.stage().runningTasks() == 0 || urgent);
     return mayUseUnreservedPlace
-        || (young(live) && live.layout.totalBytes() <= SMALL_BYTES_PER_SLOT * allSlots);
+        || (startedRecently(live) && live.layout.totalBytes() <= SMALL_BYTES_PER_SLOT * allSlots);
   }
 
-  private boolean young(LiveJob live) {
-    return now - live.beganNanos < YOUNG_NANOS;
+  private boolean startedRecently(LiveJob live) {
+    return now - live.beganNanos < RECENT_START_NANOS;
   }
 }

@@ -155,7 +155,7 @@ final class JobDriver implements Runnable {
     }
   }
 
-  private void noteVolunteers(CatalogAction.Publish action) {
+  private void recordUncheckedVolunteers(CatalogAction.Publish action) {
     saveVerdicts();
     if (live.usesVolunteers()) {
       Set<VolunteerId> unchecked =
@@ -222,7 +222,7 @@ final class JobDriver implements Runnable {
     }
     return switch (live.call.combine()) {
       case Combine.Stages stages ->
-          Optional.of(stages.plan().after(action.stage(), action.results()));
+          Optional.of(stages.plan().nextStage(action.stage(), action.results()));
       case Combine.ConcatenateInOrder _, Combine.Aggregate _, Combine.Files _ -> Optional.empty();
     };
   }
@@ -238,14 +238,14 @@ final class JobDriver implements Runnable {
   private void publishFiles(CatalogAction.Publish action) {
     Job succeeded;
     try {
-      noteVolunteers(action);
+      recordUncheckedVolunteers(action);
       succeeded = commitFiles(action);
     } catch (MillraceException e) {
       handlePublishRefused(e);
       return;
     } catch (RuntimeException e) {
       LOG.error("event=job-answer-failed job={}", id, e);
-      notPublished(
+      reportPublishFailure(
           new MillraceException(
               ErrorCode.BUG, "job " + id + ": its files: " + e + ": report this", e));
       return;
@@ -273,7 +273,7 @@ final class JobDriver implements Runnable {
     var publish =
         new CatalogCommand.PublishFiles(
             id,
-            OutputFileSet.of(action.job(), action.results()),
+            OutputFileSet.filesToPublish(action.job(), action.results()),
             nodes(action),
             jobs.unsaved(live),
             VolunteerWork.of(action.pieces().stream()),
@@ -283,20 +283,20 @@ final class JobDriver implements Runnable {
   }
 
   private void publishObject(CatalogAction.Publish action) {
-    Optional<Stored> made = result(action);
-    if (made.isEmpty()) {
+    Optional<Stored> assembled = result(action);
+    if (assembled.isEmpty()) {
       return;
     }
     StoredVersion version;
     List<NodeId> nodes = nodes(action);
     try {
-      noteVolunteers(action);
+      recordUncheckedVolunteers(action);
       version =
           catalog.execute(
               new CatalogCommand.PublishJob(
                   id,
                   JobVersions.resultVersionId(id),
-                  made.get(),
+                  assembled.get(),
                   nodes,
                   reusableParts(action),
                   jobs.unsaved(live),
@@ -339,7 +339,8 @@ final class JobDriver implements Runnable {
   private static List<String> notes(CatalogAction.Publish action) {
     List<String> notes =
         new ArrayList<>(
-            RunNotes.ofTasks(action.job().spec().program(), action.pieces(), action.results()));
+            RunNotes.fromTaskCounters(
+                action.job().spec().program(), action.pieces(), action.results()));
     ReuseCheck.notReusableNote(Stream.concat(action.pieces().stream(), action.results().stream()))
         .ifPresent(notes::add);
     return notes;
@@ -351,12 +352,12 @@ final class JobDriver implements Runnable {
       return Optional.of(
           ResultAssembler.result(action.job(), live.call.combine(), action.results()));
     } catch (MillraceException e) {
-      notPublished(e);
+      reportPublishFailure(e);
       return Optional.empty();
     } catch (RuntimeException | OutOfMemoryError e) {
       // Fail the job, but keep the node running.
       LOG.error("event=job-answer-failed job={}", id, e);
-      notPublished(
+      reportPublishFailure(
           new MillraceException(
               ErrorCode.BUG, "job " + id + ": its result: " + e + ": report this", e));
       return Optional.empty();
@@ -379,18 +380,18 @@ final class JobDriver implements Runnable {
               ? "run 'millrace retry %s --failed' to store the result without computing it again"
                   .formatted(id)
               : "submit the call again";
-      notPublished(
+      reportPublishFailure(
           why.reworded("job %s: %s, then %s".formatted(id, why.getMessage(), remedy))
               .with(
                   ErrorInfo.REASON,
                   why.code() == ErrorCode.QUOTA_EXCEEDED ? "quota" : "output-conflict")
               .with(ErrorInfo.RETRY_FAILED, canRetry));
     } else {
-      notPublished(why);
+      reportPublishFailure(why);
     }
   }
 
-  private void notPublished(MillraceException why) {
+  private void reportPublishFailure(MillraceException why) {
     LOG.warn("event=job-not-published job={} reason=\"{}\"", id, why.getMessage());
     jobs.change(live, (run, now) -> run.publishFailed(why, now));
   }
@@ -402,15 +403,17 @@ final class JobDriver implements Runnable {
       return Optional.empty();
     }
     Optional<AnswerParts> parts =
-        ReusedParts.parts(live.admitted.kin(), live.call, live.layout, action.pieces());
+        ReusedParts.parts(
+            live.admitted.partialReuseDigest(), live.call, live.layout, action.pieces());
     return switch (live.call.combine()) {
-      case Combine.Stages _ -> parts.flatMap(found -> keepApart(action, found));
+      case Combine.Stages _ -> parts.flatMap(found -> keepFirstStageOutput(action, found));
       case Combine.ConcatenateInOrder _, Combine.Aggregate _, Combine.Files _ -> parts;
     };
   }
 
   /// Stores the first stage's output separately from the result, unless it is too large.
-  private Optional<AnswerParts> keepApart(CatalogAction.Publish action, AnswerParts parts) {
+  private Optional<AnswerParts> keepFirstStageOutput(
+      CatalogAction.Publish action, AnswerParts parts) {
     long sizeBytes = action.pieces().stream().mapToLong(piece -> piece.output().sizeBytes()).sum();
     // Always keep the output of a job over rows, because a row's size says nothing about its cost.
     boolean rows = action.job().spec().program().settings().rows();
@@ -456,7 +459,8 @@ final class JobDriver implements Runnable {
             .collect(Collectors.toSet());
     // Use the stored job's options, because only they include the overwrite policy's cutoff.
     JobSpec spec = live.admitted.spec().with(live.job.spec().options());
-    return jobs.outputs().storeFinished(id, spec, labels, OutputFileSet.of(live.job, finished));
+    return jobs.outputs()
+        .storeFinished(id, spec, labels, OutputFileSet.filesToPublish(live.job, finished));
   }
 
   /// Returns a note for the failure message that lists the inputs which shared a failed task, such

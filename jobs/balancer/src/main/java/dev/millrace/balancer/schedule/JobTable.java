@@ -71,7 +71,7 @@ final class JobTable {
         }
       };
 
-  private long statusAsked;
+  private long lastStatusPollNanos;
 
   /// Whether the next [#place] looks for tasks that need [SpeculativeAttempts].
   private boolean speculationCheckDue;
@@ -92,7 +92,7 @@ final class JobTable {
     this.pool = new WorkerPool(here);
     this.directives = directives;
     this.attempts = new AttemptTable(epoch, directives);
-    this.statusAsked = now;
+    this.lastStatusPollNanos = now;
   }
 
   VolunteerTrust trust() {
@@ -156,8 +156,8 @@ final class JobTable {
     int slots = Math.min(pool.slots(live.program), live.ownerSlots.orElse(Integer.MAX_VALUE));
     int share = Math.min(slots, Math.max(1, pool.slots() / Math.max(1, jobs.size())));
     JobProgress progress = live.run.progress(now, share);
-    Optional<String> noRoom = ResourceRule.waitReason(live, pool);
-    return clustered() || noRoom.isPresent()
+    Optional<String> resourceWaitReason = ResourceRule.waitReason(live, pool);
+    return clustered() || resourceWaitReason.isPresent()
         ? progress.with(
             live.run
                 .attempts()
@@ -165,9 +165,9 @@ final class JobTable {
                     live.run.ended() ? 0 : share,
                     new SlotLimits(jobs.values())
                         .waitReason(live)
-                        .or(() -> noRoom)
+                        .or(() -> resourceWaitReason)
                         .or(() -> WaitReason.of(live, pool, now)))
-                .withRestriction(pool.restriction(live.program)))
+                .withRestriction(pool.describeRestriction(live.program)))
         : progress;
   }
 
@@ -175,7 +175,7 @@ final class JobTable {
   /// provides) has changed.
   ///
   /// @param held the attempts that the worker already had when it joined or returned
-  void offered(WorkerOffer offer, List<HeldAttempt> held, long now) {
+  void onWorkerOffer(WorkerOffer offer, List<HeldAttempt> held, long now) {
     pool.offered(offer);
     for (HeldAttempt attempt : held) {
       InheritedAttempts.Item item = new InheritedAttempts.Item(offer.node(), attempt);
@@ -184,22 +184,23 @@ final class JobTable {
           && !jobs.containsKey(attempt.job())) {
         inherited.add(item);
       } else {
-        find(attempt.job()).ifPresent(live -> live.missing.clearBlame(live.run, attempt.attempt()));
-        find(attempt.job()).ifPresent(live -> live.run.attempts().passedOver(item, now));
-        directives.accept(item.refusal());
+        find(attempt.job())
+            .ifPresent(live -> live.missingAttempts.clearBlame(live.run, attempt.attempt()));
+        find(attempt.job()).ifPresent(live -> live.run.attempts().recordNotAdopted(item, now));
+        directives.accept(item.dropDirective());
       }
     }
     workersChanged(now);
   }
 
   void suspected(NodeId node, boolean suspect, long now) {
-    pool.find(node).ifPresent(worker -> attempts.suspected(worker, suspect, now));
+    pool.find(node).ifPresent(worker -> attempts.setSuspect(worker, suspect, now));
     workersChanged(now);
   }
 
-  void lost(NodeId node, long now) {
+  void onWorkerLost(NodeId node, long now) {
     inherited.take(item -> item.worker().equals(node));
-    pool.remove(node, now).ifPresent(worker -> attempts.lost(worker, now));
+    pool.remove(node, now).ifPresent(worker -> attempts.onWorkerLost(worker, now));
     workersChanged(now);
   }
 
@@ -216,24 +217,24 @@ final class JobTable {
 
   /// Returns the attempts that earlier balancers left unfinished, if the job's tasks are able to
   /// crash a worker.
-  MissingAttempts missing(Admitted admitted, JobHistory earlier) {
+  MissingAttempts missingAttempts(Admitted admitted, JobHistory earlier) {
     return new MissingAttempts(
         clustered() && FailureRule.inCluster(admitted).unconfined() ? earlier : JobHistory.NONE);
   }
 
   /// Returns the pieces of a job that earlier balancers started, in order of preference. Those that
   /// workers still hold come first.
-  List<Piece> inherited(JobId job, MissingAttempts missing) {
+  List<Piece> inheritedPieces(JobId job, MissingAttempts missing) {
     return Stream.concat(inherited.pieces(job).stream(), missing.pieces().stream()).toList();
   }
 
   /// Called once all resumed jobs have been added. Rejects the attempts that workers hold for any
   /// other job.
-  void resumed() {
+  void finishResuming() {
     acceptsInheritedAttempts = false;
     inherited
         .take(item -> !jobs.containsKey(item.held().job()))
-        .forEach(item -> directives.accept(item.refusal()));
+        .forEach(item -> directives.accept(item.dropDirective()));
   }
 
   /// Applies the consequences of a change to a job's `JobRun`.
@@ -245,13 +246,13 @@ final class JobTable {
     if (!live.run.ended()) {
       attempts.release(live);
       if (!closed) {
-        attempts.sendAnnounced(live, now);
+        attempts.sendSavedOrders(live, now);
       }
     } else if (jobs.remove(live.job.id(), live)) {
       attempts.discardAll(live, TaskAttempt.Outcome.CANCELLED, "", now);
       live.workers.forEach(
           node -> directives.accept(new WorkerDirective.EndJob(node, live.job.id())));
-      ended.put(live.job.id(), JobViews.ended(progress(live, now)));
+      ended.put(live.job.id(), JobViews.finalProgress(progress(live, now)));
     }
   }
 
@@ -264,8 +265,8 @@ final class JobTable {
         inherited.take(one ->
             one.held().job().equals(live.job.id())
                 && (one.held().task().stage() <= stage.stage() || live.run.ended()));
-    live.missing.countCrashes(live.run, held, now);
-    live.missing.clearBlameIfOutlived(
+    live.missingAttempts.countCrashes(live.run, held, now);
+    live.missingAttempts.clearBlameIfOutlived(
         live.run,
         one -> pool.find(one.node()).filter(it -> it.offer.hasOutlived(one.id())).isPresent());
     for (InheritedAttempts.Item item : held) {
@@ -277,8 +278,8 @@ final class JobTable {
             now);
         adopted.add(item);
       } else {
-        live.run.attempts().passedOver(item, now);
-        directives.accept(item.refusal());
+        live.run.attempts().recordNotAdopted(item, now);
+        directives.accept(item.dropDirective());
       }
     }
     // Report results only after adopting everything, because a result can cause the waiting pieces
@@ -293,17 +294,17 @@ final class JobTable {
 
   /// Starts as many attempts as the workers have capacity for.
   void place(long now) {
-    boolean review = speculationCheckDue && pool.size() > 1;
+    boolean checkSpeculation = speculationCheckDue && pool.size() > 1;
     speculationCheckDue = false;
-    if (review) {
+    if (checkSpeculation) {
       startAll(() -> SpeculativeAttempts.forSuspect(attempts.all(), pool), now);
     }
     startAll(() -> nextWaiting(now), now);
-    if (review) {
+    if (checkSpeculation) {
       startAll(
           () ->
               SpeculativeAttempts.forStraggler(attempts.all(), pool, now)
-                  .filter(choice -> !new SlotLimits(jobs.values()).reached(choice.live())),
+                  .filter(choice -> !new SlotLimits(jobs.values()).ownerIsAtQuota(choice.live())),
           now);
     }
   }
@@ -317,13 +318,13 @@ final class JobTable {
   private Optional<Choice> nextWaiting(long now) {
     int slots = pool.slots();
     var limits = new SlotLimits(jobs.values());
-    for (WorkerLoad worker : pool.withRoom()) {
+    for (WorkerLoad worker : pool.workersAcceptingTasks()) {
       Optional<Choice> choice =
           new FairShare(worker, slots, now)
               .next(
                   jobs.sequencedValues(),
                   live ->
-                      limits.reached(live)
+                      limits.ownerIsAtQuota(live)
                           ? Optional.empty()
                           : live.placement.choose(worker, pool, now));
       if (choice.isPresent()) {
@@ -333,16 +334,17 @@ final class JobTable {
     return Optional.empty();
   }
 
-  /// Whether it is time to poll the workers and call [#read]. Returning true restarts the interval.
+  /// Whether it is time to poll the workers and call [#recordTaskProgress]. Returning true restarts
+  /// the interval.
   boolean beginStatusPollIfDue(long now) {
-    boolean due = !attempts.all().isEmpty() && now - statusAsked >= STATUS_NANOS;
-    statusAsked = due ? now : statusAsked;
+    boolean due = !attempts.all().isEmpty() && now - lastStatusPollNanos >= STATUS_NANOS;
+    lastStatusPollNanos = due ? now : lastStatusPollNanos;
     speculationCheckDue |= due;
     return due;
   }
 
   /// Records how much a worker's running tasks have read.
-  void read(NodeId from, List<TaskStatus> statuses, long now) {
+  void recordTaskProgress(NodeId from, List<TaskStatus> statuses, long now) {
     statuses.forEach(status -> attempts.recordProgress(from, status, now));
   }
 
@@ -360,7 +362,7 @@ final class JobTable {
   /// Maintains a job between catalog actions: applies the current volume map, reruns tasks whose
   /// outputs are lost, and does any work that was waiting for a timer or the catalog.
   void maintain(LiveJob live, VolumeLocations locations, long now) {
-    live.missing.setAsideCrashingTasks(live.run, now);
+    live.missingAttempts.setAsideCrashingTasks(live.run, now);
     if (live.lease.expired(now)) {
       live.run.abandon(live.lease.failure(live.job), now);
     }
@@ -374,8 +376,8 @@ final class JobTable {
     live.locality.updateLocations(locations);
     if (locations.anyLost()) {
       int stage = live.run.stage().stage();
-      live.run.repeat(locations::lost);
-      live.unreleased.removeIf(accepted -> locations.lost(accepted.result()));
+      live.run.repeat(locations::isOutputLost);
+      live.unreleasedResults.removeIf(accepted -> locations.isOutputLost(accepted.result()));
       if (live.run.stage().stage() != stage) {
         attempts.discardAll(
             live, TaskAttempt.Outcome.LOST, "an output of the stage before was lost", now);
@@ -389,7 +391,7 @@ final class JobTable {
     for (LiveJob live : jobs.values()) {
       if (!live.run.ended()) {
         results.addAll(live.run.finishedResults());
-        live.unreleased.forEach(accepted -> results.add(accepted.result()));
+        live.unreleasedResults.forEach(accepted -> results.add(accepted.result()));
       }
     }
     return results;
@@ -400,7 +402,7 @@ final class JobTable {
   private void repeatDistrustedPieces(LiveJob live, long now) {
     boolean reducing = live.run.reducing();
     if (live.run.withdraw(trust::distrusts)) {
-      live.unreleased.removeIf(
+      live.unreleasedResults.removeIf(
           accepted -> accepted.result().stage() > 0 || trust.distrusts(accepted.result()));
       if (reducing) {
         attempts.discardAll(
@@ -411,11 +413,13 @@ final class JobTable {
 
   /// Returns the next catalog operation that a job needs.
   CatalogAction action(LiveJob live, long now) {
-    return live.outputInDoubt(pool, now) ? new CatalogAction.Await() : live.run.action(now);
+    return live.hasOutputOnlyOnSuspectNodes(pool, now)
+        ? new CatalogAction.Await()
+        : live.run.nextAction(now);
   }
 
   /// Learns what a program costs from pieces that an earlier balancer ran.
-  void recall(OwnedProgram program, List<TaskAttempt> pieces) {
+  void learnCostsFromHistory(OwnedProgram program, List<TaskAttempt> pieces) {
     for (TaskAttempt piece : pieces) {
       costs.learn(
           program.costName(),
@@ -432,7 +436,7 @@ final class JobTable {
       costs.learn(program.costName(), result.inputBytes(), result.elapsedMillis() * 1_000_000);
     }
     PieceSizes sizes = sizes(program);
-    if (!sizes.probe() && !sizes.isLike(live.sizes)) {
+    if (!sizes.probe() && !sizes.isSimilarTo(live.sizes)) {
       live.sizes = sizes;
       cutAgain(live);
     }
@@ -445,8 +449,8 @@ final class JobTable {
             live.layout,
             live.admitted,
             live.cutForSlots,
-            live.sizes.probe() ? live.sizes : live.sizes.afterFirst());
-    live.run.recut(from -> cutter.tail(from.offset(), from.task()));
+            live.sizes.probe() ? live.sizes : live.sizes.afterFirstPieces());
+    live.run.recut(from -> cutter.piecesFrom(from.offset(), from.task()));
   }
 
   /// Returns the cutter for a job's inputs.

@@ -44,7 +44,7 @@ final class LiveAttempt {
   boolean expectedToWait;
 
   /// Whether the worker has reported that the attempt is waiting for memory or cores.
-  boolean waitsForRoom;
+  boolean waitsForResources;
 
   /// Whether the attempt still counts towards its worker's limit on started tasks.
   boolean holdsPlace = true;
@@ -67,8 +67,8 @@ final class LiveAttempt {
 
     this.startedNanos = now;
     this.task = new TaskId(live.run.stage().stage(), piece.task());
-    this.tryNumber = live.run.stage().attempt(piece.task()).number();
-    int factor = live.run.stage().attempt(piece.task()).limitFactor();
+    this.tryNumber = live.run.stage().currentTry(piece.task()).number();
+    int factor = live.run.stage().currentTry(piece.task()).limitFactor();
     this.demand = worker.offer.capacity().shareFor(live.program.options().limits().times(factor));
     this.expectedToWait = !ResourceRule.hasFreeResources(live, worker);
     this.onTrial = live.deathsLeft(piece.task()) == 1;
@@ -80,12 +80,12 @@ final class LiveAttempt {
         };
   }
 
-  boolean sent() {
-    return !live.unsent.containsKey(id);
+  boolean isOrderSent() {
+    return !live.unsentOrders.containsKey(id);
   }
 
   boolean computing() {
-    return holdsPlace && sent();
+    return holdsPlace && isOrderSent();
   }
 
   TaskFailure failure(FailureKind kind, ErrorMessage error, String log) {

@@ -82,14 +82,14 @@ final class LiveJob {
 
   /// The accepted results that workers must keep until they are recorded in the catalog, in
   /// recording order.
-  final Deque<AcceptedAttempt> unreleased = new ArrayDeque<>();
+  final Deque<AcceptedAttempt> unreleasedResults = new ArrayDeque<>();
 
   /// Orders that are held back until their attempts are saved in the catalog.
-  final Map<AttemptId, WorkerDirective.Start> unsent = new LinkedHashMap<>();
+  final Map<AttemptId, WorkerDirective.Start> unsentOrders = new LinkedHashMap<>();
 
   /// The attempts that earlier balancers left unfinished. This is set before the job is added to
   /// the table.
-  MissingAttempts missing = new MissingAttempts(JobHistory.NONE);
+  MissingAttempts missingAttempts = new MissingAttempts(JobHistory.NONE);
 
   /// Tracks the verification of results from volunteers. This is set when the job is added to the
   /// table.
@@ -163,7 +163,7 @@ final class LiveJob {
   List<WorkerLoad> eligibleWorkers(Piece piece, List<WorkerLoad> among) {
     TaskId task = new TaskId(run.stage().stage(), piece.task());
     return usesVolunteers()
-        ? among.stream().filter(worker -> verifier.admits(task, worker.offer)).toList()
+        ? among.stream().filter(worker -> verifier.mayAssign(task, worker.offer)).toList()
         : among;
   }
 
@@ -177,14 +177,14 @@ final class LiveJob {
 
   /// Returns the nodes that store a piece's input. This is empty for later stages, whose tasks
   /// decide for themselves what to read.
-  Set<NodeId> holders(Piece piece) {
+  Set<NodeId> inputNodes(Piece piece) {
     return run.stage().stage() == 0 ? locality.holders(piece) : Set.of();
   }
 
   /// Returns how many more workers may die while running a task before the task is failed. Workers
   /// that are running it now count as dead, unless they were already silent when they received it.
   int deathsLeft(int task) {
-    int left = run.rule().deaths() - run.stage().history(task).deaths();
+    int left = run.rule().maxWorkerDeaths() - run.stage().history(task).deaths();
     for (LiveAttempt attempt : attemptsOf(task)) {
       left -= attempt.blamed || !attempt.worker.suspect ? 1 : 0;
     }
@@ -193,14 +193,14 @@ final class LiveJob {
 
   /// Whether the job's result is complete, but part of it is stored only on nodes that may be about
   /// to be declared lost.
-  boolean outputInDoubt(WorkerPool pool, long now) {
+  boolean hasOutputOnlyOnSuspectNodes(WorkerPool pool, long now) {
     if (!run.publishing() || run.cancelled()) {
       return false;
     }
     Set<NodeId> nodes = pool.suspectNodes(now);
     return !nodes.isEmpty()
         && run.stage().results().stream()
-            .anyMatch(result -> locality.locations().onlyOn(nodes, result));
+            .anyMatch(result -> locality.locations().isUnreadableWithout(nodes, result));
   }
 
   /// Builds the order that tells a worker to run a piece of the current stage.
@@ -210,20 +210,20 @@ final class LiveJob {
       return reductionOrder(attempt, task);
     }
     boolean first = task.stage() == 0;
-    boolean ofResult = isFinalStage && !run.wentBack();
+    boolean writesJobResult = isFinalStage && !run.redoingStage();
     return new TaskOrder(
         attempt,
         program,
         task,
-        run.stage().attempt(piece.task()),
+        run.stage().currentTry(piece.task()),
         piece.offset(),
         piece.lengthBytes(),
         first ? parts(piece) : List.of(),
-        ofResult
-            ? ResultAssembler.orderOf(job, piece.task(), false)
-            : ResultAssembler.orderOfStage(job, task),
+        writesJobResult
+            ? ResultAssembler.resultWriteSpec(job, piece.task(), false)
+            : ResultAssembler.stageWriteSpec(job, task),
         TaskOutputLimit.of(admitted.spec(), first ? piece.lengthBytes() : layout.totalBytes()),
-        ofResult && piece.task() == run.stage().tasks() - 1,
+        writesJobResult && piece.task() == run.stage().tasks() - 1,
         Optional.empty(),
         Bytes.EMPTY);
   }
@@ -238,11 +238,11 @@ final class LiveJob {
         attempt,
         program,
         task,
-        run.stage().attempt(0),
+        run.stage().currentTry(0),
         0,
         0,
         List.of(),
-        ResultAssembler.orderOf(job, reduced.size(), true),
+        ResultAssembler.resultWriteSpec(job, reduced.size(), true),
         Long.MAX_VALUE,
         true,
         Optional.of(input),
@@ -258,7 +258,7 @@ final class LiveJob {
               input,
               segment.label(),
               admitted.spec().inputs().get(input),
-              admitted.contents().kept(input),
+              admitted.contents().cachedDescription(input),
               segment.offset(),
               segment.lengthBytes()));
     }

@@ -70,7 +70,7 @@ public final class LiveJobs implements AutoCloseable {
   private final Catalog catalog;
 
   private final Workers workers;
-  private final Map<NodeId, Worker> present = new ConcurrentHashMap<>();
+  private final Map<NodeId, Worker> connected = new ConcurrentHashMap<>();
   private final Registration watch;
   private final VolumeMapRefresher volumes;
   private final SlotQuotaCache slotLimits;
@@ -113,10 +113,10 @@ public final class LiveJobs implements AutoCloseable {
     public void offered(Worker worker) {
       WorkerOffer offer = worker.offer();
       apply((jobs, now) -> {
-        boolean joins = present.put(offer.node(), worker) == null;
+        boolean joins = connected.put(offer.node(), worker) == null;
         // Done under the lock, so that no report overtakes the list of held attempts.
         worker.reportTo(report -> report(offer.node(), report));
-        jobs.offered(offer, joins ? worker.held() : List.of(), now);
+        jobs.onWorkerOffer(offer, joins ? worker.heldAttempts() : List.of(), now);
       });
     }
 
@@ -128,8 +128,8 @@ public final class LiveJobs implements AutoCloseable {
     @Override
     public void lost(NodeId node) {
       apply((jobs, now) -> {
-        present.remove(node);
-        jobs.lost(node, now);
+        connected.remove(node);
+        jobs.onWorkerLost(node, now);
       });
     }
 
@@ -147,12 +147,12 @@ public final class LiveJobs implements AutoCloseable {
   /// Waits up to a second for the workers to list the attempts that they hold. Jobs that start
   /// before [#resumed] adopt those attempts.
   public void askWorkers() {
-    workers.awaitKnown();
+    workers.awaitLiveWorkers();
   }
 
   /// Called once all resumable jobs of earlier balancers have been started.
   public void resumed() {
-    update(jobs -> jobs.resumed());
+    update(jobs -> jobs.finishResuming());
   }
 
   public List<Problem> workerProblems() {
@@ -197,7 +197,7 @@ public final class LiveJobs implements AutoCloseable {
 
   /// Queues a directive, unless the worker is lost. Its attempts are rejected when it returns.
   private void send(WorkerDirective directive) {
-    Worker worker = present.get(directive.worker());
+    Worker worker = connected.get(directive.worker());
     if (worker != null) {
       outbox.add(() -> tell(worker, directive));
     }
@@ -230,7 +230,7 @@ public final class LiveJobs implements AutoCloseable {
   /// Rejects a new job if the balancer is at capacity.
   ///
   /// @throws MillraceException BUSY, or UNAVAILABLE if the node is stopping
-  public void checkRoom() {
+  public void checkCapacity() {
     update(jobs -> {
       if (jobs.closed()) {
         throw new MillraceException(
@@ -250,7 +250,7 @@ public final class LiveJobs implements AutoCloseable {
   }
 
   public void recall(OwnedProgram program, List<TaskAttempt> pieces) {
-    update(jobs -> jobs.recall(program, pieces));
+    update(jobs -> jobs.learnCostsFromHistory(program, pieces));
   }
 
   /// Returns the cutter for a job's inputs.
@@ -280,7 +280,8 @@ public final class LiveJobs implements AutoCloseable {
             .toList();
     JobHistory earlier =
         JobHistory.whole(from -> catalog.query(new CatalogQuery.GetHistory(job.id(), from)));
-    List<Piece> begun = locked(jobs -> jobs.inherited(job.id(), jobs.missing(admitted, earlier)));
+    List<Piece> begun =
+        locked(jobs -> jobs.inheritedPieces(job.id(), jobs.missingAttempts(admitted, earlier)));
     return begin(
         job,
         admitted,
@@ -317,13 +318,13 @@ public final class LiveJobs implements AutoCloseable {
     PieceSizes sizes = locked(jobs -> jobs.sizes(OwnedProgram.of(job.spec())));
     LiveJob live =
         new LiveJob(job, run, admitted, clock.nanoTime(), lock.newCondition(), sizes, later);
-    live.ownerSlots = slotLimits.of(job);
+    live.ownerSlots = slotLimits.slotLimit(job);
     if (epoch > 0) {
       live.locality.updateLocations(
           volumes.read(live.locality.locate(live.layout, admitted.contents())));
     }
     update(jobs -> {
-      live.missing = jobs.missing(admitted, earlier);
+      live.missingAttempts = jobs.missingAttempts(admitted, earlier);
       jobs.add(live, clock.nanoTime());
       schedule(jobs);
     });
@@ -470,11 +471,12 @@ public final class LiveJobs implements AutoCloseable {
     while (next.isPresent() && next.get() instanceof CatalogAction.Await) {
       update(jobs -> {
         long now = clock.nanoTime();
-        boolean still = jobs.action(live, now) instanceof CatalogAction.Await;
-        if (still && !jobs.closed()) {
+        boolean idle = jobs.action(live, now) instanceof CatalogAction.Await;
+        if (idle && !jobs.closed()) {
           long quietTick =
               Math.min(live.quietNanos(now) / QUIET_TICK_DIVISOR, MAX_QUIET_TICK_NANOS);
-          awaitChange(live, live.placement.nanosToNextLook(now, Math.max(tickNanos, quietTick)));
+          awaitChange(
+              live, live.placement.nanosUntilLocalityWaitEnds(now, Math.max(tickNanos, quietTick)));
         }
       });
       next = action(live);
@@ -493,7 +495,7 @@ public final class LiveJobs implements AutoCloseable {
       volunteers.refreshIfDue();
     }
     VolumeLocations locations = epoch > 0 ? volumes.read(List.of()) : VolumeLocations.NONE;
-    Optional<Integer> ownerSlots = slotLimits.of(live.job);
+    Optional<Integer> ownerSlots = slotLimits.slotLimit(live.job);
     return locked(jobs -> {
       live.ownerSlots = ownerSlots;
       if (jobs.closed()) {
@@ -501,7 +503,7 @@ public final class LiveJobs implements AutoCloseable {
       }
       long now = clock.nanoTime();
       if (jobs.beginStatusPollIfDue(now)) {
-        present.forEach((node, worker) -> jobs.read(node, worker.status(), now));
+        connected.forEach((node, worker) -> jobs.recordTaskProgress(node, worker.status(), now));
       }
       jobs.maintain(live, locations, now);
       live.run.tick(now);
@@ -547,10 +549,10 @@ public final class LiveJobs implements AutoCloseable {
                 .mayHaveStoppingRuns(clock.currentMillis());
     Optional<RunningTaskQuery> query =
         stopping
-            ? Optional.of(new RunningTaskQuery(job.id(), present))
+            ? Optional.of(new RunningTaskQuery(job.id(), connected))
             : locked(jobs ->
                 jobs.find(job.id())
-                    .map(live -> new RunningTaskQuery(live, present, clock.nanoTime())));
+                    .map(live -> new RunningTaskQuery(live, connected, clock.nanoTime())));
     return query.map(it -> it.run(logs)).orElse(List.of());
   }
 

@@ -41,7 +41,7 @@ final class Locality {
   /// @return the volumes of the inputs
   Set<VolumeId> locate(InputLayout layout, InputContents contents) {
     for (int input = 0; input < layout.inputs(); input++) {
-      if (contents.kept(input).map(Stored::content).orElse(null)
+      if (contents.cachedDescription(input).map(Stored::content).orElse(null)
           instanceof Content.Chunked chunked) {
         long offset = layout.start(input);
         for (Extent extent : chunked.manifest().extents()) {
@@ -85,15 +85,13 @@ final class Locality {
   private Set<NodeId> find(Piece piece) {
     long from = Objects.requireNonNullElse(volumeRanges.floorKey(piece.offset()), piece.offset());
     Map<NodeId, Long> heldBytes = new HashMap<>();
-    for (Stretch stretch : volumeRanges.subMap(from, piece.end()).values()) {
-      Optional<StoragePolicy.Erasure> policy = locations.stripes(stretch.volume());
+    for (Stretch range : volumeRanges.subMap(from, piece.end()).values()) {
+      Optional<StoragePolicy.Erasure> policy = locations.erasurePolicy(range.volume());
       if (policy.isPresent()) {
-        addShards(stretch, policy.get(), piece, heldBytes);
+        addShards(range, policy.get(), piece, heldBytes);
       } else {
-        long bytes = overlap(piece, stretch.offset(), stretch.end());
-        locations
-            .members(stretch.volume())
-            .forEach(node -> heldBytes.merge(node, bytes, Long::sum));
+        long bytes = overlap(piece, range.offset(), range.end());
+        locations.members(range.volume()).forEach(node -> heldBytes.merge(node, bytes, Long::sum));
       }
     }
     heldBytes.values().removeIf(bytes -> 2 * bytes <= piece.lengthBytes());
@@ -103,10 +101,10 @@ final class Locality {
   /// Adds the bytes of a piece that each node of an erasure-coded volume holds. Each data shard is
   /// one contiguous range of its chunk, and parity shards don't count.
   private void addShards(
-      Stretch stretch, StoragePolicy.Erasure policy, Piece piece, Map<NodeId, Long> heldBytes) {
-    List<NodeId> members = locations.members(stretch.volume());
-    long at = stretch.offset();
-    for (int chunkBytes : chunks.getOrDefault(stretch.offset(), List.of())) {
+      Stretch range, StoragePolicy.Erasure policy, Piece piece, Map<NodeId, Long> heldBytes) {
+    List<NodeId> members = locations.members(range.volume());
+    long at = range.offset();
+    for (int chunkBytes : chunks.getOrDefault(range.offset(), List.of())) {
       Stripe stripe = new Stripe(policy, chunkBytes);
       for (int index = 0; index < policy.data() && at < piece.end(); index++) {
         long end = at + stripe.shardBytes(index);

@@ -38,7 +38,7 @@ public final class ReputationSync {
     this.lastRefreshNanos = clock.nanoTime() - REFRESH_INTERVAL_NANOS;
   }
 
-  public void use(VolunteerLedger other) {
+  public void setLedger(VolunteerLedger other) {
     ledger = other;
   }
 
@@ -65,7 +65,7 @@ public final class ReputationSync {
   /// Saves all verdicts, or throws. Call this before recording the results that the verdicts are
   /// based on, so that the next balancer knows about every volunteer that was wrong.
   void saveVerdicts() {
-    if (!guard.locked(VolunteerTrust::unsaved).isEmpty()) {
+    if (!guard.locked(VolunteerTrust::unsavedVerdicts).isEmpty()) {
       saveAndReload();
     }
   }
@@ -74,10 +74,10 @@ public final class ReputationSync {
     exchanging.lock();
     try {
       lastRefreshNanos = clock.nanoTime();
-      List<VolunteerVerdict> verdicts = guard.locked(VolunteerTrust::unsaved);
+      List<VolunteerVerdict> verdicts = guard.locked(VolunteerTrust::unsavedVerdicts);
       Map<VolunteerId, VolunteerReputation> stored = ledger.record(verdicts);
       guard.locked(trust -> {
-        trust.saved(verdicts.size(), stored);
+        trust.markSaved(verdicts.size(), stored);
         return true;
       });
     } finally {

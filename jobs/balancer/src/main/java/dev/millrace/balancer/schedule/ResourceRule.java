@@ -48,9 +48,10 @@ final class ResourceRule {
     List<LiveAttempt> attempts = live.allAttempts();
     boolean waits =
         attempts.isEmpty()
-            ? live.run.stage().waitingTasks() > 0 && allAreFull(live, pool.capable(live.program))
+            ? live.run.stage().waitingTasks() > 0
+                && allAreFull(live, pool.workersThatCanRun(live.program))
             : attempts.stream()
-                .allMatch(attempt -> attempt.waitsForRoom && !attempt.worker.suspect);
+                .allMatch(attempt -> attempt.waitsForResources && !attempt.worker.suspect);
     return waits && !live.run.ended()
         ? Optional.of(JobSpread.NO_ROOM + demand(live).describe())
         : Optional.empty();

@@ -30,15 +30,15 @@ final class ResultAssembler {
 
   /// Returns the `VersionWriteSpec` that tells a worker where to store one piece of the job's
   /// result, and with which key.
-  static VersionWriteSpec orderOf(Job job, int piece, boolean whole) {
-    return order(job, JobVersions.resultVersionId(job.id()), piece, whole);
+  static VersionWriteSpec resultWriteSpec(Job job, int piece, boolean isEntireResult) {
+    return writeSpec(job, JobVersions.resultVersionId(job.id()), piece, isEntireResult);
   }
 
   /// Returns the `VersionWriteSpec` for intermediate output that the next stage reads. All tasks of
   /// a stage write to one version that has no final piece, so `catalog rebuild` treats it as
   /// unfinished.
-  static VersionWriteSpec orderOfStage(Job job, TaskId task) {
-    return order(job, JobVersions.ofStage(job.id(), task.stage()), task.task(), false);
+  static VersionWriteSpec stageWriteSpec(Job job, TaskId task) {
+    return writeSpec(job, JobVersions.ofStage(job.id(), task.stage()), task.task(), false);
   }
 
   /// Returns the command that stores the first stage's output for reuse by later jobs.
@@ -51,15 +51,16 @@ final class ResultAssembler {
         new Precondition.None());
   }
 
-  private static VersionWriteSpec order(Job job, VersionId version, int piece, boolean whole) {
+  private static VersionWriteSpec writeSpec(
+      Job job, VersionId version, int piece, boolean isEntireResult) {
     return new VersionWriteSpec(
         job.spec().outputBucket(),
         job.spec().outputKey(),
         version,
         job.sessionKey(),
         piece,
-        whole,
-        whole,
+        isEntireResult,
+        isEntireResult,
         false);
   }
 

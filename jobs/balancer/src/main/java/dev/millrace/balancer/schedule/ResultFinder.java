@@ -37,7 +37,7 @@ public final class ResultFinder {
   public ResultUpdate next(JobId id, int task) {
     Optional<LiveJob> found = jobs.find(id);
     if (found.isEmpty()) {
-      return published(catalog.query(new CatalogQuery.GetJob(id)));
+      return publishedResult(catalog.query(new CatalogQuery.GetJob(id)));
     }
     LiveJob live = found.get();
     int first =
@@ -52,10 +52,12 @@ public final class ResultFinder {
         jobs.awaitRecorded(live, first, MAX_PIECES, WAIT).stream()
             .map(live::outputContent)
             .toList();
-    return jobs.ended(live).map(this::published).orElseGet(() -> new ResultUpdate.Pieces(pieces));
+    return jobs.ended(live)
+        .map(this::publishedResult)
+        .orElseGet(() -> new ResultUpdate.Pieces(pieces));
   }
 
-  private ResultUpdate published(Job job) {
+  private ResultUpdate publishedResult(Job job) {
     requireSuccess(job);
     if (job.files().isPresent()) {
       throw resultIsFilesError(job);

@@ -24,8 +24,9 @@ final class RunningTaskQuery {
   /// The limit on log output in one response, shared among all running tasks.
   private static final int MAX_LOG_BYTES = (int) (4 * ByteUnits.MIB);
 
-  /// @param known the balancer's own view of the worker's tasks, used if the worker can't be asked
-  private record Target(Worker worker, boolean suspect, List<RunningTask> known) {}
+  /// @param trackedTasks the balancer's own view of the worker's tasks, used if the worker can't be
+  ///   asked
+  private record Target(Worker worker, boolean suspect, List<RunningTask> trackedTasks) {}
 
   private final JobId job;
   private final Map<NodeId, Target> targets = new HashMap<>();
@@ -40,7 +41,7 @@ final class RunningTaskQuery {
                 attempt.worker.node(),
                 _ -> new Target(worker, attempt.worker.suspect, new ArrayList<>()));
         if (live.run.attempts().hasSlot(attempt.id)) {
-          target.known().add(describe(attempt, now));
+          target.trackedTasks().add(describe(attempt, now));
         }
       }
     }
@@ -69,7 +70,9 @@ final class RunningTaskQuery {
   /// Asks the workers in parallel, and returns their running tasks, ordered by task and attempt.
   List<RunningTask> run(LogRequest logs) {
     int tasks =
-        targets.values().stream().mapToInt(target -> Math.max(1, target.known().size())).sum();
+        targets.values().stream()
+            .mapToInt(target -> Math.max(1, target.trackedTasks().size()))
+            .sum();
     var perTaskLogRequest =
         new LogRequest(
             Math.min(logs.maxBytes(), MAX_LOG_BYTES / Math.max(1, tasks)),
@@ -90,9 +93,9 @@ final class RunningTaskQuery {
 
   private List<RunningTask> ask(Target target, LogRequest logs) {
     try {
-      return target.suspect() ? target.known() : target.worker().running(job, logs);
+      return target.suspect() ? target.trackedTasks() : target.worker().running(job, logs);
     } catch (MillraceException _) {
-      return target.known(); // The worker is unreachable, or runs an older release.
+      return target.trackedTasks(); // The worker is unreachable, or runs an older release.
     }
   }
 }

@@ -19,14 +19,16 @@ final class SlotLimits {
     this.jobs = jobs;
   }
 
-  boolean reached(LiveJob live) {
+  boolean ownerIsAtQuota(LiveJob live) {
     return live.ownerSlots.isPresent()
         && running.computeIfAbsent(owner(live), this::count) >= live.ownerSlots.get();
   }
 
   /// Returns a message for the user if the job is waiting because of its account's slot quota.
   Optional<String> waitReason(LiveJob live) {
-    return reached(live) && live.allAttempts().isEmpty() && live.run.stage().waitingTasks() > 0
+    return ownerIsAtQuota(live)
+            && live.allAttempts().isEmpty()
+            && live.run.stage().waitingTasks() > 0
         ? Optional.of("the account's other jobs are using all of its task slots")
         : Optional.empty();
   }

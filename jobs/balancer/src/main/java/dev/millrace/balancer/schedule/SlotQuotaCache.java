@@ -27,27 +27,28 @@ final class SlotQuotaCache {
 
   /// Returns the slot limit of a job's account, if it has one. While the catalog is unreachable,
   /// the last known value is used, or 1 if there is none.
-  Optional<Integer> of(Job job) {
+  Optional<Integer> slotLimit(Job job) {
     return job.spec()
         .owner()
         .map(JobOwner::id)
         .flatMap(account -> {
-          Known known = accounts.get(account);
-          if (known == null || clock.nanoTime() - known.readNanos >= CACHE_NANOS) {
-            known =
+          Known cached = accounts.get(account);
+          if (cached == null || clock.nanoTime() - cached.readNanos >= CACHE_NANOS) {
+            cached =
                 new Known(
-                    read(account, known == null ? Optional.of(1) : known.slots), clock.nanoTime());
-            accounts.put(account, known);
+                    read(account, cached == null ? Optional.of(1) : cached.slots),
+                    clock.nanoTime());
+            accounts.put(account, cached);
           }
-          return known.slots;
+          return cached.slots;
         });
   }
 
-  private Optional<Integer> read(String account, Optional<Integer> otherwise) {
+  private Optional<Integer> read(String account, Optional<Integer> fallback) {
     try {
       return records.slots(account);
     } catch (MillraceException _) {
-      return otherwise;
+      return fallback;
     }
   }
 }

@@ -31,14 +31,16 @@ final class SpeculativeAttempts {
   static final long VOLUNTEER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int STRAGGLER_FACTOR = 2;
-  private static final int SLOTS_PER_STRAGGLER = 10;
+  private static final int SLOTS_PER_EXTRA_ATTEMPT = 10;
 
   private SpeculativeAttempts() {}
 
   static Optional<TaskPlacement.Choice> forSuspect(
       Collection<LiveAttempt> attempts, WorkerPool pool) {
     List<WorkerLoad> workers =
-        pool.withRoom().stream().filter(worker -> !worker.onlyReservedPlacesLeft()).toList();
+        pool.workersAcceptingTasks().stream()
+            .filter(worker -> !worker.onlyReservedPlacesLeft())
+            .toList();
     return firstPlaceable(
         attempts.stream()
             .filter(attempt -> attempt.worker.suspect && responsiveAttempts(attempt) == 0),
@@ -53,10 +55,11 @@ final class SpeculativeAttempts {
         attempts.stream()
             .filter(attempt -> attempt.cause == Cause.STRAGGLER && attempt.resultNeeded)
             .count();
-    if (inFlight >= Math.max(1, pool.slots() / SLOTS_PER_STRAGGLER)) {
+    if (inFlight >= Math.max(1, pool.slots() / SLOTS_PER_EXTRA_ATTEMPT)) {
       return Optional.empty();
     }
-    List<WorkerLoad> workers = pool.withRoom().stream().filter(WorkerLoad::slotFree).toList();
+    List<WorkerLoad> workers =
+        pool.workersAcceptingTasks().stream().filter(WorkerLoad::slotFree).toList();
     return firstPlaceable(
         attempts.stream().filter(attempt -> isStraggler(attempt, now)),
         workers,
@@ -69,13 +72,13 @@ final class SpeculativeAttempts {
     long elapsed = now - attempt.startedNanos;
     return elapsed > STRAGGLER_NANOS
         && stage.waitingTasks() == 0
-        && attempt.sent()
+        && attempt.isOrderSent()
         && (attempt.holdsPlace || attempt.worker.volunteer())
         && !attempt.worker.suspect
         && responsiveAttempts(attempt) == 1
-        && (attempt.waitsForRoom || !attempt.live.job.spec().program().isStep())
-        && (attempt.waitsForRoom
-            || (stage.measured()
+        && (attempt.waitsForResources || !attempt.live.job.spec().program().isStep())
+        && (attempt.waitsForResources
+            || (stage.hasMeasuredPace()
                 ? elapsed / STRAGGLER_FACTOR > stage.medianNanos(attempt.piece)
                 : attempt.worker.volunteer() && elapsed > VOLUNTEER_NANOS));
   }

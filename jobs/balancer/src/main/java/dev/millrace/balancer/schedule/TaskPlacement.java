@@ -37,7 +37,7 @@ final class TaskPlacement {
   static final long AVOID_NANOS = 2_000_000_000L;
 
   /// The wait for a local slot is also limited to the piece's expected duration divided by this.
-  private static final int WAITS_PER_PIECE = 10;
+  private static final int LOCAL_WAIT_DIVISOR = 10;
 
   /// A decision to start an attempt of a piece on a worker.
   record Choice(LiveJob live, Piece piece, WorkerLoad worker, TaskAttempt.Cause cause) {}
@@ -63,22 +63,22 @@ final class TaskPlacement {
       return Optional.empty();
     }
     StageRun stage = live.run.stage();
-    List<WorkerLoad> capable = pool.capable(live.program);
+    List<WorkerLoad> capable = pool.workersThatCanRun(live.program);
     List<WorkerLoad> firstAttemptWorkers =
         ResourceRule.eligible(live, preferred(capable, RetryHistory.NONE, now));
     // While the job's speed is still being measured, run pieces in order. The input is split again
     // afterwards, which is possible only after the last started piece.
-    int left = live.sizes.probe() && !stage.measured() ? 1 : LOOK_AHEAD;
+    int left = live.sizes.probe() && !stage.hasMeasuredPace() ? 1 : LOOK_AHEAD;
     Piece remote = null;
     for (Iterator<Piece> pieces = stage.waiting().iterator(); left > 0 && pieces.hasNext(); ) {
       Piece piece = pieces.next();
-      boolean first = stage.history(piece.task()).cause() == TaskAttempt.Cause.FIRST;
-      left -= first ? 1 : 0;
+      boolean isFirstAttempt = stage.history(piece.task()).cause() == TaskAttempt.Cause.FIRST;
+      left -= isFirstAttempt ? 1 : 0;
       List<WorkerLoad> possible =
-          first && !live.usesVolunteers()
+          isFirstAttempt && !live.usesVolunteers()
               ? firstAttemptWorkers
               : ResourceRule.eligible(
-                  live, forRepeat(piece, live.eligibleWorkers(piece, capable), pool, now));
+                  live, workersForRetry(piece, live.eligibleWorkers(piece, capable), pool, now));
       if (!possible.contains(worker)) {
         continue;
       }
@@ -100,13 +100,13 @@ final class TaskPlacement {
   }
 
   private List<WorkerLoad> holders(Piece piece, List<WorkerLoad> among) {
-    Set<NodeId> nodes = live.holders(piece);
+    Set<NodeId> nodes = live.inputNodes(piece);
     return nodes.isEmpty()
         ? List.of()
         : among.stream().filter(worker -> nodes.contains(worker.node())).toList();
   }
 
-  private List<WorkerLoad> forRepeat(
+  private List<WorkerLoad> workersForRetry(
       Piece piece, List<WorkerLoad> capable, WorkerPool pool, long now) {
     StageRun stage = live.run.stage();
     return stage.paused(piece.task(), now)
@@ -135,41 +135,42 @@ final class TaskPlacement {
   /// worker is returned.
   private List<WorkerLoad> workersForRiskyTask(
       Piece piece, List<WorkerLoad> workers, WorkerPool pool) {
-    int deathsLeft = live.deathsLeft(piece.task());
-    return deathsLeft > 1
+    int crashesLeft = live.deathsLeft(piece.task());
+    return crashesLeft > 1
         ? workers
         : without(workers, pool.balancerNode()).stream()
-            .filter(worker -> deathsLeft == 1 && worker.trials == 0)
+            .filter(worker -> crashesLeft == 1 && worker.attemptsOnTrial == 0)
             .toList();
   }
 
   private boolean hasWaited(WorkerLoad worker, Piece piece, long now) {
-    waitNanos = Math.min(LOCAL_WAIT_NANOS, live.run.stage().expectedNanos(piece) / WAITS_PER_PIECE);
+    waitNanos =
+        Math.min(LOCAL_WAIT_NANOS, live.run.stage().expectedNanos(piece) / LOCAL_WAIT_DIVISOR);
     return now - localityWaitStartNanos.computeIfAbsent(worker.node(), _ -> now) >= waitNanos;
   }
 
   /// Chooses the worker for an additional attempt of a running task, preferring first a free slot
   /// and then local input. It is never a volunteer.
   ///
-  /// @param withRoom the workers that can accept another task, least loaded first
+  /// @param workersWithCapacity the workers that can accept another task, least loaded first
   Optional<WorkerLoad> workerForExtraAttempt(
-      Piece piece, List<WorkerLoad> withRoom, WorkerPool pool) {
+      Piece piece, List<WorkerLoad> workersWithCapacity, WorkerPool pool) {
     Set<NodeId> excluded = new HashSet<>(live.run.stage().history(piece.task()).failedOn());
     live.attemptsOf(piece.task()).forEach(attempt -> excluded.add(attempt.worker.node()));
     List<WorkerLoad> others =
-        pool.capable(live.program).stream()
+        pool.workersThatCanRun(live.program).stream()
             .filter(worker -> !worker.volunteer() && !excluded.contains(worker.node()))
             .toList();
-    return withRoom.stream()
+    return workersWithCapacity.stream()
         .filter(workersForRiskyTask(piece, others, pool)::contains)
         .filter(worker -> ResourceRule.hasFreeResources(live, worker))
         .max(
             Comparator.comparing(WorkerLoad::slotFree)
-                .thenComparing(worker -> live.holders(piece).contains(worker.node())));
+                .thenComparing(worker -> live.inputNodes(piece).contains(worker.node())));
   }
 
   /// Resets a worker's locality wait after it has started a local piece.
-  void foundLocal(NodeId node) {
+  void resetLocalityWait(NodeId node) {
     localityWaitStartNanos.remove(node);
   }
 
@@ -178,9 +179,9 @@ final class TaskPlacement {
     lostNanos.put(node, now);
   }
 
-  /// Returns the time until the next worker's locality wait ends, capped at `mostNanos`.
-  long nanosToNextLook(long now, long mostNanos) {
-    long least = mostNanos;
+  /// Returns the time until the next worker's locality wait ends, capped at `maxNanos`.
+  long nanosUntilLocalityWaitEnds(long now, long maxNanos) {
+    long least = maxNanos;
     for (long since : localityWaitStartNanos.values()) {
       long left = since + waitNanos - now;
       least = left > 0 ? Math.min(least, left) : least;

@@ -22,18 +22,18 @@ import java.util.stream.Stream;
 final class VolumeLocations {
   static final VolumeLocations NONE = new VolumeLocations(Map.of(), List.of());
 
-  private final Map<VolumeId, Volume> rows;
+  private final Map<VolumeId, Volume> volumesById;
   private final Set<VolumeId> lost;
 
   private VolumeLocations(Map<VolumeId, Volume> earlier, Collection<Volume> read) {
-    boolean same = read.stream().allMatch(row -> row.equals(earlier.get(row.id())));
-    this.rows = same ? earlier : new HashMap<>(earlier);
+    boolean same = read.stream().allMatch(entry -> entry.equals(earlier.get(entry.id())));
+    this.volumesById = same ? earlier : new HashMap<>(earlier);
     if (!same) {
-      read.forEach(row -> rows.put(row.id(), row));
+      read.forEach(entry -> volumesById.put(entry.id(), entry));
     }
     this.lost =
         read.stream()
-            .filter(row -> row.state() == Volume.State.LOST)
+            .filter(entry -> entry.state() == Volume.State.LOST)
             .map(Volume::id)
             .collect(Collectors.toSet());
   }
@@ -41,26 +41,26 @@ final class VolumeLocations {
   /// Returns this map updated with volumes that were just read from the catalog. Only those can
   /// count as lost, because a volume that was read earlier may have come back since.
   VolumeLocations with(Collection<Volume> read) {
-    return new VolumeLocations(rows, read);
+    return new VolumeLocations(volumesById, read);
   }
 
   /// Returns the nodes that store a volume, or an empty list if the volume is unknown.
   List<NodeId> members(VolumeId volume) {
-    Volume row = rows.get(volume);
-    return row == null ? List.of() : row.members();
+    Volume entry = volumesById.get(volume);
+    return entry == null ? List.of() : entry.members();
   }
 
   /// Returns the erasure coding policy of a volume, or empty if the volume is replicated or
   /// unknown.
-  Optional<StoragePolicy.Erasure> stripes(VolumeId volume) {
-    Volume row = rows.get(volume);
-    return row != null && row.policy() instanceof StoragePolicy.Erasure policy
+  Optional<StoragePolicy.Erasure> erasurePolicy(VolumeId volume) {
+    Volume entry = volumesById.get(volume);
+    return entry != null && entry.policy() instanceof StoragePolicy.Erasure policy
         ? Optional.of(policy)
         : Optional.empty();
   }
 
-  boolean knows(Collection<VolumeId> volumes) {
-    return rows.keySet().containsAll(volumes);
+  boolean containsAll(Collection<VolumeId> volumes) {
+    return volumesById.keySet().containsAll(volumes);
   }
 
   boolean anyLost() {
@@ -68,17 +68,17 @@ final class VolumeLocations {
   }
 
   /// Whether no copy is left of some part of a task's output.
-  boolean lost(TaskResult result) {
+  boolean isOutputLost(TaskResult result) {
     return volumes(result).anyMatch(lost::contains);
   }
 
   /// Whether some part of a task's output can't be read without these nodes.
-  boolean onlyOn(Set<NodeId> nodes, TaskResult result) {
+  boolean isUnreadableWithout(Set<NodeId> nodes, TaskResult result) {
     return volumes(result)
         .filter(volume -> !members(volume).isEmpty())
         .anyMatch(volume ->
             members(volume).stream().filter(node -> !nodes.contains(node)).count()
-                < stripes(volume).map(StoragePolicy::needed).orElse(1));
+                < erasurePolicy(volume).map(StoragePolicy::needed).orElse(1));
   }
 
   static Stream<VolumeId> volumes(TaskResult result) {

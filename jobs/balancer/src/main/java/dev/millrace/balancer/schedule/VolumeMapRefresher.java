@@ -61,9 +61,10 @@ final class VolumeMapRefresher {
   /// @param needed volumes that force a refresh if the map lacks them, even if it is recent
   VolumeLocations read(Collection<VolumeId> needed) {
     long now = clock.nanoTime();
-    long asked = lastRefreshNanos.get();
-    if ((now - asked >= REFRESH_INTERVAL_NANOS && lastRefreshNanos.compareAndSet(asked, now))
-        || !locations.knows(needed)) {
+    long lastRefresh = lastRefreshNanos.get();
+    if ((now - lastRefresh >= REFRESH_INTERVAL_NANOS
+            && lastRefreshNanos.compareAndSet(lastRefresh, now))
+        || !locations.containsAll(needed)) {
       NavigableSet<VolumeId> unreadVolumes = new TreeSet<>(outputs.get());
       unreadVolumes.addAll(needed);
       reading.lock();
@@ -102,9 +103,9 @@ final class VolumeMapRefresher {
   private Page<Volume> readPage(
       Optional<VolumeId> after, Map<VolumeId, Volume> read, Set<VolumeId> unreadVolumes) {
     Page<Volume> page = catalog.query(new CatalogQuery.ListVolumes(after));
-    for (Volume row : page.entries()) {
-      read.put(row.id(), row);
-      unreadVolumes.remove(row.id());
+    for (Volume volume : page.entries()) {
+      read.put(volume.id(), volume);
+      unreadVolumes.remove(volume.id());
     }
     return page;
   }

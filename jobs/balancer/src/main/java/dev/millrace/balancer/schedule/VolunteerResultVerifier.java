@@ -45,7 +45,7 @@ final class VolunteerResultVerifier {
   /// Whether a worker may get a task. The cluster's own workers always may. A volunteer gets only
   /// first-stage pieces that aren't withheld, and may check another volunteer's vote only if it is
   /// trusted itself.
-  boolean admits(TaskId task, WorkerOffer worker) {
+  boolean mayAssign(TaskId task, WorkerOffer worker) {
     if (worker.volunteer().isEmpty()) {
       return true;
     }
@@ -91,7 +91,7 @@ final class VolunteerResultVerifier {
     if (earlier.isEmpty()
         && use == VolunteerUse.SAMPLE
         && trust.trusts(vote.volunteer)
-        && !trust.drawsCheck()) {
+        && !trust.selectsForCheck()) {
       trust.addVerdict(vote.volunteer, Kind.UNCHECKED);
       return Optional.of(new Evidence(vote.digest, Optional.of(vote.volunteer), true));
     }

@@ -30,8 +30,8 @@ final class VolunteerTrust {
 
   /// Whether a volunteer is neither suspended nor revoked.
   boolean accepts(VolunteerId volunteer) {
-    VolunteerReputation known = reputations.get(volunteer);
-    return known != null && !known.suspended();
+    VolunteerReputation reputation = reputations.get(volunteer);
+    return reputation != null && !reputation.suspended();
   }
 
   boolean trusts(VolunteerId volunteer) {
@@ -49,7 +49,7 @@ final class VolunteerTrust {
   }
 
   /// Decides at random whether a trusted volunteer's piece is checked.
-  boolean drawsCheck() {
+  boolean selectsForCheck() {
     return Math.floorMod(random.nextLong(), CHECK_ONE_IN) == 0;
   }
 
@@ -60,7 +60,8 @@ final class VolunteerTrust {
   }
 
   private void apply(VolunteerVerdict verdict) {
-    reputations.computeIfPresent(verdict.volunteer(), (_, known) -> known.after(verdict.kind()));
+    reputations.computeIfPresent(
+        verdict.volunteer(), (_, reputation) -> reputation.after(verdict.kind()));
   }
 
   /// Returns a counter that increases whenever the result of [#distrusts] may have changed.
@@ -68,13 +69,13 @@ final class VolunteerTrust {
     return revision;
   }
 
-  List<VolunteerVerdict> unsaved() {
+  List<VolunteerVerdict> unsavedVerdicts() {
     return List.copyOf(unsaved);
   }
 
   /// Replaces the reputations with the stored ones, which now include the first `count` verdicts of
-  /// [#unsaved].
-  void saved(int count, Map<VolunteerId, VolunteerReputation> stored) {
+  /// [#unsavedVerdicts].
+  void markSaved(int count, Map<VolunteerId, VolunteerReputation> stored) {
     unsaved.subList(0, count).clear();
     reputations.clear();
     reputations.putAll(stored);

@@ -14,7 +14,7 @@ final class WaitReason {
 
   /// Returns the reason, or empty if the job isn't waiting.
   static Optional<String> of(LiveJob live, WorkerPool pool, long now) {
-    if (live.outputInDoubt(pool, now)) {
+    if (live.hasOutputOnlyOnSuspectNodes(pool, now)) {
       return Optional.of("part of its result is stored only on nodes that are not responding");
     }
     List<LiveAttempt> attempts = live.allAttempts();
@@ -39,7 +39,7 @@ final class WaitReason {
     if (pool.slots() == 0) {
       return "every worker is unresponsive or draining";
     }
-    List<WorkerLoad> capable = pool.capable(live.program);
+    List<WorkerLoad> capable = pool.workersThatCanRun(live.program);
     if (capable.isEmpty()) {
       SandboxLevel level = live.program.options().requiredSandbox().level();
       String sandbox =

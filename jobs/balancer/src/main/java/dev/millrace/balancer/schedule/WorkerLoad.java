@@ -24,7 +24,7 @@ final class WorkerLoad {
 
   /// The number of the worker's attempts that are [on trial][LiveAttempt#onTrial], because their
   /// tasks are suspected of crashing workers.
-  int trials;
+  int attemptsOnTrial;
 
   /// The worker's attempts of shell commands that have not left their slot, oldest first.
   final List<LiveAttempt> commands = new ArrayList<>();
@@ -48,12 +48,12 @@ final class WorkerLoad {
     return !suspect && offer.maxStartedTasks() > 0;
   }
 
-  boolean placeFree() {
+  boolean canAcceptTask() {
     return takenPlaces < offer.maxStartedTasks();
   }
 
   boolean slotFree() {
-    return takenPlaces < offer.slots() && placeFree();
+    return takenPlaces < offer.slots() && canAcceptTask();
   }
 
   /// Whether the only places left, if any, are those that [FairShare] reserves for small, recently
@@ -69,7 +69,9 @@ final class WorkerLoad {
     for (LiveAttempt attempt : commands) {
       claims.add(
           new ResourceClaim(
-              claims.size(), attempt.demand, !attempt.waitsForRoom && !attempt.expectedToWait));
+              claims.size(),
+              attempt.demand,
+              !attempt.waitsForResources && !attempt.expectedToWait));
     }
     return claims;
   }

@@ -34,14 +34,14 @@ final class WorkerPool {
   private final Map<NodeId, Long> lostNanos = new HashMap<>();
 
   /// The node of the balancer, if it has one.
-  private final Set<NodeId> here;
+  private final Set<NodeId> balancerNode;
 
   WorkerPool(Optional<NodeId> here) {
-    this.here = here.map(Set::of).orElse(Set.of());
+    this.balancerNode = here.map(Set::of).orElse(Set.of());
   }
 
   Set<NodeId> balancerNode() {
-    return here;
+    return balancerNode;
   }
 
   /// Adds a worker, or updates its offer.
@@ -79,27 +79,27 @@ final class WorkerPool {
   }
 
   /// Returns the usable workers that can accept another task, least loaded first.
-  List<WorkerLoad> withRoom() {
-    List<WorkerLoad> found = usable(WorkerLoad::placeFree);
+  List<WorkerLoad> workersAcceptingTasks() {
+    List<WorkerLoad> found = usable(WorkerLoad::canAcceptTask);
     found.sort(BY_LOAD);
     return found;
   }
 
   /// The usable workers that have the program of a job.
-  List<WorkerLoad> capable(JobProgram program) {
+  List<WorkerLoad> workersThatCanRun(JobProgram program) {
     return usable(worker -> worker.offer.canRun(program));
   }
 
   /// Describes which workers can run a job, if only some of the usable ones can.
-  Optional<String> restriction(JobProgram program) {
-    List<NodeId> able = capable(program).stream().map(WorkerLoad::node).toList();
+  Optional<String> describeRestriction(JobProgram program) {
+    List<NodeId> able = workersThatCanRun(program).stream().map(WorkerLoad::node).toList();
     // An external worker runs only its own program, so it isn't counted as unable.
     int all = usable(worker -> !worker.offer.foreign() || worker.offer.canRun(program)).size();
     return able.isEmpty() || able.size() == all
         ? Optional.empty()
         : Optional.of(
             "only %s of %s workers can run it (%s)"
-                .formatted(able.size(), all, ProgramVersions.nodes(able)));
+                .formatted(able.size(), all, ProgramVersions.describeNodes(able)));
   }
 
   private List<WorkerLoad> usable(Predicate<WorkerLoad> filter) {
@@ -119,7 +119,7 @@ final class WorkerPool {
 
   /// The slots on which a job can run.
   int slots(JobProgram program) {
-    return slotsOf(capable(program));
+    return slotsOf(workersThatCanRun(program));
   }
 
   private static int slotsOf(List<WorkerLoad> some) {

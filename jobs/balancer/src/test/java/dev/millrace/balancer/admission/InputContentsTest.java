@@ -53,7 +53,7 @@ final class InputContentsTest {
   void aFewInputsAreLookedUpOnceAndKept() {
     InputContents contents = contents(3);
     assertThat(contents.sizes()).containsExactly(SMALL - 16L, SMALL - 16L, SMALL - 16L);
-    assertThat(contents.kept(2)).hasValueSatisfying(InputContentsTest::assertSmall);
+    assertThat(contents.cachedDescription(2)).hasValueSatisfying(InputContentsTest::assertSmall);
     assertThat(asked).hasSize(3);
   }
 
@@ -63,19 +63,21 @@ final class InputContentsTest {
 
   @Test
   void theFirstIsKeptHoweverMuchItTakes() {
-    encryptedBytes = (int) InputContents.KEPT_BYTES + 1;
+    encryptedBytes = (int) InputContents.MAX_CACHED_BYTES + 1;
     InputContents contents = contents(2);
-    assertThat(contents.kept(0)).isPresent();
-    assertThat(contents.kept(1)).isEmpty();
+    assertThat(contents.cachedDescription(0)).isPresent();
+    assertThat(contents.cachedDescription(1)).isEmpty();
   }
 
   @Test
   void ofManyNoMoreIsKeptThanTheBound() {
     InputContents contents = contents(MANY);
     assertThat(contents.sizes()).hasSize(MANY);
-    long kept = IntStream.range(0, MANY).filter(i -> contents.kept(i).isPresent()).count();
-    assertThat(kept * SMALL).isBetween(InputContents.KEPT_BYTES / 2, InputContents.KEPT_BYTES);
-    assertThat(contents.kept(MANY - 1)).isEmpty();
+    long kept =
+        IntStream.range(0, MANY).filter(i -> contents.cachedDescription(i).isPresent()).count();
+    assertThat(kept * SMALL)
+        .isBetween(InputContents.MAX_CACHED_BYTES / 2, InputContents.MAX_CACHED_BYTES);
+    assertThat(contents.cachedDescription(MANY - 1)).isEmpty();
     assertThat(asked).hasSize(MANY);
   }
 }

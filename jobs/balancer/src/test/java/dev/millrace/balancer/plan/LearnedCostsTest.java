@@ -38,12 +38,12 @@ final class LearnedCostsTest {
     costs.learn("heavy", MIB, 65 * MILLI);
     costs.learn("heavy", 4 * MIB, 80 * MILLI);
     PieceSizes heavy = costs.sizes("heavy");
-    assertThat(heavy.leastBytes()).isBetween(120 * MIB - 10, 120 * MIB + 10);
+    assertThat(heavy.minBytes()).isBetween(120 * MIB - 10, 120 * MIB + 10);
     assertThat(heavy.firstBytes()).isBetween(4 * MIB - 10, 4 * MIB + 10);
     // 10 ms to start, 20 ms a MiB.
     costs.learn("light", MIB, 30 * MILLI);
     costs.learn("light", 4 * MIB, 90 * MILLI);
-    assertThat(costs.sizes("light").leastBytes()).isBetween(5 * MIB - 10, 5 * MIB + 10);
+    assertThat(costs.sizes("light").minBytes()).isBetween(5 * MIB - 10, 5 * MIB + 10);
   }
 
   @Test
@@ -64,8 +64,8 @@ final class LearnedCostsTest {
       long size = MIB * (1 + random.nextInt(60));
       double time = (40 + 10.0 * size / MIB) * (0.9 + 0.2 * random.nextDouble());
       costs.learn("noisy", size, (long) (time * MILLI));
-      least.accept(costs.sizes("noisy").leastBytes());
-      most.accept(costs.sizes("noisy").mostBytes());
+      least.accept(costs.sizes("noisy").minBytes());
+      most.accept(costs.sizes("noisy").maxBytes());
     }
     // 400 ms of bytes are 40 MiB.
     assertThat(least.getAverage() / MIB).isBetween(35.0, 45.0);
@@ -78,7 +78,7 @@ final class LearnedCostsTest {
     costs.learn("odd", MIB, 500 * MILLI);
     costs.learn("odd", 4 * MIB, 100 * MILLI);
     PieceSizes sizes = costs.sizes("odd");
-    assertThat(sizes.mostBytes()).isEqualTo(PieceCutter.MAX_BYTES);
+    assertThat(sizes.maxBytes()).isEqualTo(PieceCutter.MAX_BYTES);
     assertThat(sizes.firstBytes()).isBetween(MIB, 20 * MIB);
   }
 
@@ -88,7 +88,7 @@ final class LearnedCostsTest {
     for (int i = 0; i < 100; i++) {
       costs.learn("changing", MIB, 100 * MILLI);
     }
-    assertThat(costs.sizes("changing").mostBytes()).isBetween(19 * MIB, 21 * MIB);
+    assertThat(costs.sizes("changing").maxBytes()).isBetween(19 * MIB, 21 * MIB);
   }
 
   @Test
@@ -97,7 +97,7 @@ final class LearnedCostsTest {
     assertThat(learned.sizes("map").coarser()).isEqualTo(learned.sizes("map"));
     learned.learn("map", 4_000_000, 1_000_000_000);
     PieceSizes sizes = learned.sizes("map").coarser();
-    assertThat(sizes.leastBytes()).isEqualTo(8_000_000);
-    assertThat(sizes.mostBytes()).isEqualTo(32_000_000);
+    assertThat(sizes.minBytes()).isEqualTo(8_000_000);
+    assertThat(sizes.maxBytes()).isEqualTo(32_000_000);
   }
 }

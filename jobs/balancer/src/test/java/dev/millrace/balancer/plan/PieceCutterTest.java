@@ -189,7 +189,7 @@ final class PieceCutterTest {
     assertThat(pieces.get(2).lengthBytes()).isGreaterThan(32 * ByteUnits.MIB);
     PieceCutter slow = cutter(layout, BYTES, 2, upTo(4 * ByteUnits.MIB));
     List<Piece> again = new ArrayList<>(pieces.subList(0, 2));
-    again.addAll(slow.tail(5 * ByteUnits.MIB, 2));
+    again.addAll(slow.piecesFrom(5 * ByteUnits.MIB, 2));
     assertWhole(layout, again);
     assertThat(again).allMatch(piece -> piece.lengthBytes() <= 4 * ByteUnits.MIB);
   }
@@ -213,11 +213,11 @@ final class PieceCutterTest {
     assertThat(pieces.subList(1, pieces.size() - 1))
         .allMatch(piece -> piece.lengthBytes() >= 32 * ByteUnits.MIB);
     InputLayout small = layout(64 * ByteUnits.MIB);
-    List<Piece> few = cutter(small, BYTES, 2, sizes.afterFirst()).cut();
+    List<Piece> few = cutter(small, BYTES, 2, sizes.afterFirstPieces()).cut();
     assertWhole(small, few);
     assertThat(few).hasSizeBetween(8, 9);
     PieceSizes fast = new PieceSizes(large.totalBytes(), 1, PieceCutter.MAX_BYTES, 1, false);
-    assertThat(cutter(small, BYTES, 2, fast.afterFirst()).cut())
+    assertThat(cutter(small, BYTES, 2, fast.afterFirstPieces()).cut())
         .as("short work is one piece a slot")
         .hasSize(2);
   }

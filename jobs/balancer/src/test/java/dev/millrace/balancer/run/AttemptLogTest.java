@@ -80,8 +80,8 @@ final class AttemptLogTest {
   @Test
   void anAttemptHasItsSlotItsTimesAndItsFirstEnd() {
     AttemptId id = start(3, NEAR, Cause.FIRST);
-    log.slot(id, 2);
-    log.slot(id, TaskAttempt.NO_SLOT);
+    log.recordSlot(id, 2);
+    log.recordSlot(id, TaskAttempt.NO_SLOT);
     assertThat(shown().attempts().getFirst().elapsedMillis()).isEqualTo(8000);
 
     log.ended(id, Outcome.LOST, "x".repeat(100_000), 2 * SECOND);
@@ -183,7 +183,7 @@ final class AttemptLogTest {
     for (int task = 0; task < most; task++) {
       end(start(task, NEAR, Cause.FIRST), Outcome.FINISHED);
     }
-    assertThat(shown().attempts()).hasSize(AttemptLog.USUAL_ATTEMPTS);
+    assertThat(shown().attempts()).hasSize(AttemptLog.ALWAYS_KEPT_ATTEMPTS);
 
     for (int task = most; task < 2 * most; task++) {
       end(start(task, NEAR, Cause.FIRST), Outcome.LOST);

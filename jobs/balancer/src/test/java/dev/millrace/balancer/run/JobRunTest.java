@@ -274,7 +274,7 @@ final class JobRunTest {
     }
     assertThat(run.ended()).as("it ends: %s", run.progress(now, 1)).isTrue();
     assertThat(run.job().state()).isEqualTo(records.state);
-    assertThat(run.action(now)).isEqualTo(new CatalogAction.Done());
+    assertThat(run.nextAction(now)).isEqualTo(new CatalogAction.Done());
     return records.state;
   }
 
@@ -308,7 +308,7 @@ final class JobRunTest {
   }
 
   private void perform(JobRun run, Shape shape, Records records, int trouble, long now) {
-    CatalogAction action = run.action(now);
+    CatalogAction action = run.nextAction(now);
     int luck = random.nextInt(1000);
     ErrorCode code = random.nextInt(10) == 0 ? ErrorCode.DISK_FULL : ErrorCode.UNAVAILABLE;
     MillraceException failure = new MillraceException(code, "catalog");
@@ -409,9 +409,9 @@ final class JobRunTest {
     run.finished(shape.result(0, pieces.get(0)), 2);
     assertThat(run.stopping()).isTrue();
     fail(run, pieces.get(2), ErrorCode.CANCELLED, "cancelled", 3);
-    assertThat(run.action(4)).isInstanceOf(CatalogAction.Save.class);
+    assertThat(run.nextAction(4)).isInstanceOf(CatalogAction.Save.class);
     run.recorded(2, 4);
-    assertThat(run.action(5))
+    assertThat(run.nextAction(5))
         .isInstanceOfSatisfying(
             CatalogAction.End.class,
             end -> {
@@ -428,7 +428,7 @@ final class JobRunTest {
     Shape shape = new Shape(List.of(pieces), true, true);
     List<TaskResult> done = pieces.stream().map(piece -> shape.result(0, piece)).toList();
     JobRun run = new JobRun(job(JobState.RUNNING), shape.combine(), List.of(), done, 0);
-    assertThat(run.action(1)).isInstanceOf(CatalogAction.End.class);
+    assertThat(run.nextAction(1)).isInstanceOf(CatalogAction.End.class);
   }
 
   @Test
@@ -441,18 +441,18 @@ final class JobRunTest {
         new JobRun(job(JobState.ACCEPTED), new Combine.ConcatenateInOrder(), pieces, List.of(), 0);
     long now = 5;
     for (int i = 0; i < UnrecordedResults.MAX_BATCH_TASKS; i++) {
-      assertThat(run.action(now)).isEqualTo(new CatalogAction.Await());
+      assertThat(run.nextAction(now)).isEqualTo(new CatalogAction.Await());
       run.started(i, now);
       run.finished(result(pieces.get(i)), now);
     }
-    assertThat(run.action(now)).isEqualTo(new CatalogAction.Save(run.batch()));
+    assertThat(run.nextAction(now)).isEqualTo(new CatalogAction.Save(run.batch()));
     assertThat(run.batch()).hasSize(UnrecordedResults.MAX_BATCH_TASKS);
     run.recorded(UnrecordedResults.MAX_BATCH_TASKS, now);
     run.started(100, now);
     run.finished(result(pieces.get(100)), now);
-    assertThat(run.action(now + UnrecordedResults.MAX_WAIT_NANOS - 1))
+    assertThat(run.nextAction(now + UnrecordedResults.MAX_WAIT_NANOS - 1))
         .isEqualTo(new CatalogAction.Await());
-    assertThat(run.action(now + UnrecordedResults.MAX_WAIT_NANOS))
+    assertThat(run.nextAction(now + UnrecordedResults.MAX_WAIT_NANOS))
         .isEqualTo(new CatalogAction.Save(run.batch()));
   }
 
@@ -466,7 +466,7 @@ final class JobRunTest {
     run.finished(result(pieces.getFirst()), 0);
     assertThat(run.readable(0)).isEmpty();
     assertThat(run.expedite(0)).isTrue();
-    assertThat(run.action(0)).isEqualTo(new CatalogAction.Save(run.batch()));
+    assertThat(run.nextAction(0)).isEqualTo(new CatalogAction.Save(run.batch()));
     run.recorded(1, 0);
     assertThat(run.readable(0)).isPresent();
   }
@@ -483,7 +483,7 @@ final class JobRunTest {
       assertThat(run.next(now)).isEmpty();
       now += tries * FailureRule.RETRY_NANOS;
     }
-    assertThat(run.action(now))
+    assertThat(run.nextAction(now))
         .isEqualTo(
             new CatalogAction.End(
                 JobState.FAILED,
@@ -498,7 +498,7 @@ final class JobRunTest {
     JobRun run =
         new JobRun(job(JobState.ACCEPTED), new Combine.ConcatenateInOrder(), pieces, List.of(), 0);
     for (int tries = 1; tries <= FailureRule.PROGRAM_TRIES; tries++) {
-      assertThat(run.stage().attempt(0)).isEqualTo(new Try(tries, 1));
+      assertThat(run.stage().currentTry(0)).isEqualTo(new Try(tries, 1));
       run.started(0, 0);
       fail(run, pieces.getFirst(), ErrorCode.PROGRAM_FAILED, "task: exit 1: mend it", 0);
     }
@@ -508,9 +508,9 @@ final class JobRunTest {
       run.finished(result(piece), 0);
     }
     assertThat(run.progress(0, 1).piecesFailed()).isEqualTo(1);
-    assertThat(run.action(0)).isInstanceOf(CatalogAction.Save.class);
+    assertThat(run.nextAction(0)).isInstanceOf(CatalogAction.Save.class);
     run.recorded(2, 0);
-    assertThat(run.action(0))
+    assertThat(run.nextAction(0))
         .isInstanceOfSatisfying(
             CatalogAction.End.class,
             end -> {
@@ -569,10 +569,10 @@ final class JobRunTest {
         new JobRun(job(JobState.ACCEPTED), new Combine.ConcatenateInOrder(), pieces, List.of(), 0);
     run.started(0, 0);
     fail(run, pieces.getFirst(), ErrorCode.LIMIT_HIT, "memory", 0);
-    assertThat(run.stage().attempt(0)).isEqualTo(new Try(2, FailureRule.RETRY_LIMIT_FACTOR));
+    assertThat(run.stage().currentTry(0)).isEqualTo(new Try(2, FailureRule.RETRY_LIMIT_FACTOR));
     run.started(0, 0);
     run.finished(result(pieces.getFirst()), 0);
-    assertThat(run.action(0)).isInstanceOf(CatalogAction.Publish.class);
+    assertThat(run.nextAction(0)).isInstanceOf(CatalogAction.Publish.class);
   }
 
   @Test
@@ -590,7 +590,7 @@ final class JobRunTest {
       started++;
     }
     assertThat(started).isEqualTo(FailureRule.HOPELESS_TASKS * FailureRule.PROGRAM_TRIES);
-    assertThat(run.action(0))
+    assertThat(run.nextAction(0))
         .isInstanceOfSatisfying(
             CatalogAction.End.class, end -> assertThat(end.keepTasks()).isFalse());
   }

@@ -52,13 +52,13 @@ final class BadReportsTest {
   @Test
   void aStatusOutOfRangeOrOfAnotherWorkerIsRefused() {
     TaskOrder order = firstOrder();
-    cluster.table.read(
+    cluster.table.recordTaskProgress(
         worker.node,
         List.of(
             new TaskStatus(order.attempt(), 5, 1, false),
             new TaskStatus(order.attempt(), order.inputBytes() + 1, 1, false)),
         cluster.now);
-    cluster.table.read(
+    cluster.table.recordTaskProgress(
         cluster.worker(1).node, List.of(new TaskStatus(order.attempt(), 9, 1, false)), cluster.now);
 
     assertThat(cluster.progress(job).inputBytesDone()).isEqualTo(5);

@@ -93,7 +93,7 @@ final class FairShareTest {
 
   private LiveJob old(Priority priority, long bytes) {
     LiveJob job = begin(priority, bytes);
-    now += FairShare.YOUNG_NANOS;
+    now += FairShare.RECENT_START_NANOS;
     return job;
   }
 
@@ -163,7 +163,7 @@ final class FairShareTest {
     LiveJob small = begin(Priority.NORMAL, SMALL_BYTES);
     assertThat(fill(SLOTS)).isEqualTo(2 * SLOTS);
     assertThat(running(small)).isEqualTo(SLOTS);
-    now += FairShare.YOUNG_NANOS;
+    now += FairShare.RECENT_START_NANOS;
     LiveJob other = begin(Priority.NORMAL, LARGE_BYTES);
     assertThat(next(PLACES - SLOTS - 1)).contains(other);
   }
@@ -174,7 +174,7 @@ final class FairShareTest {
       begin(i % 2 == 0 ? Priority.HIGH : Priority.NORMAL, LARGE_BYTES);
     }
     assertThat(fill(0)).isEqualTo(PLACES - SLOTS);
-    now += FairShare.YOUNG_NANOS;
+    now += FairShare.RECENT_START_NANOS;
     assertThat(next(PLACES - SLOTS)).isEmpty();
     LiveJob small = begin(Priority.LOW, SMALL_BYTES);
     assertThat(next(PLACES - SLOTS)).contains(small);

@@ -36,7 +36,7 @@ final class OwnedProgramTest {
             TaskAttempt.Cause.FIRST,
             TaskAttempt.Outcome.FINISHED,
             "");
-    table.recall(grep(Optional.of("anna")), List.of(piece));
+    table.learnCostsFromHistory(grep(Optional.of("anna")), List.of(piece));
 
     assertThat(table.sizes(grep(Optional.of("anna"))).probe()).isFalse();
     assertThat(table.sizes(grep(Optional.of("bert"))).probe()).isTrue();

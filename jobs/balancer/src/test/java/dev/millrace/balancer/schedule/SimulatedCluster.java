@@ -94,7 +94,7 @@ final class SimulatedCluster {
 
   SimulatedCluster(int workerCount) {
     table = new JobTable(epoch, Optional.empty(), this::send, trust, now);
-    table.resumed();
+    table.finishResuming();
     for (int first = 0; first < HOLDERS; first++) {
       addVolume(List.of(node(first), node((first + 1) % HOLDERS), node((first + 2) % HOLDERS)));
     }
@@ -143,7 +143,7 @@ final class SimulatedCluster {
 
   void offer(SimulatedWorker worker, WorkerOffer offer) {
     worker.offer = offer;
-    table.offered(offer, List.of(), now);
+    table.onWorkerOffer(offer, List.of(), now);
   }
 
   long addVolume(List<NodeId> members) {
@@ -224,14 +224,14 @@ final class SimulatedCluster {
       if (worker.silent || worker.silentNanos > 0) {
         worker.silentNanos = LOST_NANOS;
       } else {
-        table.offered(worker.offer, worker.held(), now);
+        table.onWorkerOffer(worker.offer, worker.held(), now);
       }
     }
     for (long end = now + slowNanos; now < end; now += STEP) {
       workers.forEach(this::step);
     }
     jobs.stream().filter(job -> !job.ended()).forEach(job -> job.live = job.begin(this));
-    table.resumed();
+    table.finishResuming();
   }
 
   JobProgress progress(SimulatedJob job) {
@@ -301,10 +301,10 @@ final class SimulatedCluster {
       table.suspected(worker.node, true, now);
     } else if (worker.silentNanos == LOST_NANOS) {
       worker.inbox.clear();
-      table.lost(worker.node, now);
+      table.onWorkerLost(worker.node, now);
     } else if (!worker.silent) {
       if (before >= LOST_NANOS) {
-        table.offered(worker.offer, worker.held(), now);
+        table.onWorkerOffer(worker.offer, worker.held(), now);
       } else if (before >= SECOND) {
         table.suspected(worker.node, false, now);
       }

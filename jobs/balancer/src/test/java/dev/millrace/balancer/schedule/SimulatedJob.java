@@ -56,11 +56,11 @@ final class SimulatedJob {
             .map(task -> new Piece(task.task(), task.inputOffset(), task.inputBytes()))
             .toList();
     JobHistory earlier = new JobHistory(List.copyOf(savedAttempts.values()), savedSums);
-    MissingAttempts missing = table.missing(admitted, earlier);
+    MissingAttempts missing = table.missingAttempts(admitted, earlier);
     List<Piece> rest =
         table
             .cutter(job.id(), admitted, admitted.layout())
-            .remainingPieces(finished, table.inherited(job.id(), missing));
+            .remainingPieces(finished, table.inheritedPieces(job.id(), missing));
     JobRun run = new JobRun(job, admitted.call().combine(), rest, done, 0);
     LiveJob begun =
         new LiveJob(
@@ -72,7 +72,7 @@ final class SimulatedJob {
             table.sizes(OwnedProgram.of(job.spec())),
             later);
     run.attempts().begin(earlier, List.copyOf(recorded.values()), 0, 0);
-    begun.missing = missing;
+    begun.missingAttempts = missing;
     begun.locality.locate(admitted.layout(), admitted.contents());
     begun.locality.updateLocations(cluster.locations());
     table.add(begun, cluster.now);
@@ -97,7 +97,7 @@ final class SimulatedJob {
     switch (action) {
       case CatalogAction.Await _, CatalogAction.Note _, CatalogAction.Done _ -> {}
       case CatalogAction.Save save -> {
-        if (save.results().stream().anyMatch(truth.get()::lost)) {
+        if (save.results().stream().anyMatch(truth.get()::isOutputLost)) {
           run.recordFailed(new MillraceException(ErrorCode.CHUNK_GONE, "gone"), now);
         } else {
           for (TaskResult result : save.results()) {
@@ -122,7 +122,7 @@ final class SimulatedJob {
         }
       }
       case CatalogAction.Publish publish -> {
-        if (publish.results().stream().anyMatch(truth.get()::lost)) {
+        if (publish.results().stream().anyMatch(truth.get()::isOutputLost)) {
           run.publishFailed(new MillraceException(ErrorCode.CHUNK_GONE, "gone"), now);
         } else {
           assertWhole(publish.pieces());

@@ -42,7 +42,7 @@ final class VolumeMapRefresherTest implements Catalog {
 
   @Test
   void aSecondReadsFewPagesAndSeesLostOutputsAndNewVolumes() {
-    assertThat(nextSecond().knows(rows.stream().map(Volume::id).toList())).isTrue();
+    assertThat(nextSecond().containsAll(rows.stream().map(Volume::id).toList())).isTrue();
     Volume output = rows.get(15_000);
     outputs.add(output.id());
     assertThat(nextSecond().anyLost()).isFalse();

@@ -43,7 +43,7 @@ final class VolunteerChecksTest {
 
   private SimulatedWorker volunteer(int token, VolunteerReputation reputation) {
     stored.put(token(token), reputation);
-    cluster.trust.saved(0, stored);
+    cluster.trust.markSaved(0, stored);
     return cluster.join(Optional.of(token(token)));
   }
 
@@ -60,7 +60,7 @@ final class VolunteerChecksTest {
   }
 
   private List<VolunteerVerdict.Kind> verdicts(int token) {
-    return cluster.trust.unsaved().stream()
+    return cluster.trust.unsavedVerdicts().stream()
         .filter(verdict -> verdict.volunteer().equals(token(token)))
         .map(VolunteerVerdict::kind)
         .toList();
@@ -147,7 +147,7 @@ final class VolunteerChecksTest {
     volunteer(1, TRUSTED).lies = _ -> true;
     SimulatedJob job = submit(BUILT_IN, VolunteerUse.SAMPLE);
     cluster.runUntil(() -> VolunteerWork.of(job.recorded.values().stream()).unchecked() > 1);
-    cluster.trust.saved(0, Map.of());
+    cluster.trust.markSaved(0, Map.of());
     cluster.takeOver(0);
     assertThat(finishRight(job)).isEqualTo(VolunteerWork.NONE);
   }

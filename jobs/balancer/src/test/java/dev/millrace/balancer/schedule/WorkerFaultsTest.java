@@ -308,7 +308,7 @@ final class WorkerFaultsTest {
     cluster.finish(job);
 
     assertThat(job.attempts(Cause.OUTPUT_LOST)).isNotEmpty().hasSize((int) its);
-    assertThat(job.recorded.values()).noneMatch(cluster.locations()::lost);
+    assertThat(job.recorded.values()).noneMatch(cluster.locations()::isOutputLost);
     assertThat(job.published).hasSize(SimulatedJob.LATER_TASKS);
     assertThat(cluster.workers)
         .flatExtracting(worker -> worker.begun)

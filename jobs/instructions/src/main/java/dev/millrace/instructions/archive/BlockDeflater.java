@@ -73,7 +73,7 @@ final class BlockDeflater implements AutoCloseable {
   }
 
   private long deflateBlock(int length, boolean first, boolean last) throws IOException {
-    Deflater deflater = shrinks(length) ? compressing : storing;
+    Deflater deflater = isWorthCompressing(length) ? compressing : storing;
     deflater.reset();
     if (!first) {
       deflater.setDictionary(plain, 0, WINDOW_BYTES);
@@ -93,7 +93,7 @@ final class BlockDeflater implements AutoCloseable {
   /// Estimates whether the block is worth compressing. Deflating photos and videos is as slow as
   /// deflating text and gains nothing, which a Zstandard probe detects in a fraction of the time.
   /// For most other data, probing the beginning of the block is enough.
-  private boolean shrinks(int length) {
+  private boolean isWorthCompressing(int length) {
     return length < MIN_PROBED_BYTES
         || gainsOnePercent(MIN_PROBED_BYTES / 8)
         || gainsOnePercent(length);

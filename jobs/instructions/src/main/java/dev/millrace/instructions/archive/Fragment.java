@@ -32,7 +32,7 @@ record Fragment(
     out.writeLong(deflatedBytes);
   }
 
-  boolean whole() {
+  boolean coversWholeMember() {
     return plainBytes == member.sizeBytes();
   }
 

@@ -35,11 +35,11 @@ record Member(String name, int mode, long modifiedSeconds, long sizeBytes) {
     return new Member(name.endsWith("/") ? name + "_" : name, mode, seconds, sizeBytes);
   }
 
-  boolean folder() {
+  boolean isFolder() {
     return (mode & TYPE_BITS) == FOLDER;
   }
 
-  boolean link() {
+  boolean isLink() {
     return (mode & TYPE_BITS) == LINK;
   }
 }

@@ -59,30 +59,30 @@ record TarCall(int level) implements Call {
     Member member = Member.of(input, segment);
     byte[] buffer = context.buffer();
     if (segment.offset() == 0) {
-      int targetBytes = member.link() ? input.readInput(segment, 0, buffer, 0, buffer.length) : 0;
+      int targetBytes = member.isLink() ? input.readInput(segment, 0, buffer, 0, buffer.length) : 0;
       tar.write(header(member, new String(buffer, 0, targetBytes, UTF_8)));
     }
-    for (long position = 0; !member.link() && position < segment.lengthBytes(); ) {
+    for (long position = 0; !member.isLink() && position < segment.lengthBytes(); ) {
       int n = input.read(segment, position, buffer, 0, STEP_BYTES);
       tar.write(buffer, 0, n);
       position += n;
     }
     if (segment.offset() + segment.lengthBytes() == member.sizeBytes()) {
-      int padding = member.link() ? 0 : Math.floorMod(-member.sizeBytes(), RECORD_BYTES);
-      int trailer = segment.input() == context.inputs() - 1 ? 2 * RECORD_BYTES : 0;
+      int padding = member.isLink() ? 0 : Math.floorMod(-member.sizeBytes(), RECORD_BYTES);
+      int trailer = segment.input() == context.inputCount() - 1 ? 2 * RECORD_BYTES : 0;
       tar.write(new byte[padding + trailer]);
     }
   }
 
   private static byte[] header(Member member, String linkTarget) throws IOException {
     byte type =
-        member.link()
+        member.isLink()
             ? TarConstants.LF_SYMLINK
-            : member.folder() ? TarConstants.LF_DIR : TarConstants.LF_NORMAL;
+            : member.isFolder() ? TarConstants.LF_DIR : TarConstants.LF_NORMAL;
     var entry = new TarArchiveEntry(member.name(), type);
     entry.setMode(member.mode() & FileAttributes.MODE_BITS);
     entry.setModTime(FileTime.from(member.modifiedSeconds(), TimeUnit.SECONDS));
-    entry.setSize(member.link() ? 0 : member.sizeBytes());
+    entry.setSize(member.isLink() ? 0 : member.sizeBytes());
     entry.setLinkName(linkTarget);
     var header = new ByteArrayOutputStream();
     // This stream passes each complete record on immediately. It is not closed, because closing

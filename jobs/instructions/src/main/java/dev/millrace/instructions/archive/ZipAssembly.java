@@ -33,7 +33,7 @@ record ZipAssembly(int tasks) implements Stage {
     byte[] buffer = context.buffer();
     for (Fragment fragment : fragments(input, task)) {
       if (fragment.first()) {
-        output.write(ZipRecords.localHeader(whole(fragment, input, task)));
+        output.write(ZipRecords.localHeader(joinFragments(fragment, input, task)));
       }
       for (long left = fragment.deflatedBytes(); left > 0; left -= buffer.length) {
         int n = (int) Math.min(left, buffer.length);
@@ -54,7 +54,7 @@ record ZipAssembly(int tasks) implements Stage {
     for (int part = 0; part < tasks; part++) {
       for (Fragment fragment : fragments(input, part)) {
         if (fragment.first()) {
-          Fragment file = whole(fragment, input, part);
+          Fragment file = joinFragments(fragment, input, part);
           byte[] header = ZipRecords.centralHeader(file, offset);
           output.write(header);
           offset += ZipRecords.localHeader(file).length + file.deflatedBytes();
@@ -68,9 +68,10 @@ record ZipAssembly(int tasks) implements Stage {
 
   /// Combines a member's first fragment with its continuations in later parts, to obtain the CRC
   /// and sizes of the whole member.
-  private static Fragment whole(Fragment first, StageInput input, int part) throws IOException {
+  private static Fragment joinFragments(Fragment first, StageInput input, int part)
+      throws IOException {
     Fragment joined = first;
-    for (int next = part + 1; !joined.whole(); next++) {
+    for (int next = part + 1; !joined.coversWholeMember(); next++) {
       joined = joined.followedBy(fragments(input, next).getFirst());
     }
     return joined;

@@ -65,7 +65,7 @@ final class ZipRecords {
     putCommonFields(header, file, zip64);
     header.putShort((short) name.length).putShort((short) extra.length);
     header.put(new byte[3 * Short.BYTES]); // no comment, the first disk, no internal attributes
-    header.putInt(member.mode() << 16 | (member.folder() ? DOS_FOLDER : 0));
+    header.putInt(member.mode() << 16 | (member.isFolder() ? DOS_FOLDER : 0));
     return bytes(header.putInt((int) (zip64 ? MAX_32 : offset)).put(name).put(extra));
   }
 

@@ -65,21 +65,21 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
     // Workers of release 0.5 ignore this counter. It is not set for the default separator, so that
     // old and new workers compute the same key ranges.
     if (!chosenSeparator.isEmpty() && survey.allSeparated()) {
-      context.add(ALL_SEPARATED, 1);
+      context.addToCounter(ALL_SEPARATED, 1);
     }
     if (!chosenSeparator.equals("\t") && survey.suggestsOtherSeparator()) {
-      context.add(RunNotes.OTHER_SEPARATOR, 1);
+      context.addToCounter(RunNotes.OTHER_SEPARATOR, 1);
     }
     return result;
   }
 
   @Override
-  public Stage after(int stage, List<TaskResult> results) {
+  public Stage nextStage(int stage, List<TaskResult> results) {
     boolean allSeparated =
         results.stream().allMatch(task -> task.counters().containsKey(ALL_SEPARATED));
     MergeStage merge =
         new MergePlan(CountedLines.ORDER, sort.limits(), sort.memory())
-            .after(results, line -> CountedLines.keyStart(line, separator(), allSeparated));
+            .nextStage(results, line -> CountedLines.keyStart(line, separator(), allSeparated));
     return new KeyStage(merge, reducer, separator(), allSeparated);
   }
 
@@ -108,7 +108,7 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
         throws IOException {
       if (!last()) {
         if (allSeparated) {
-          context.add(ALL_SEPARATED, 1);
+          context.addToCounter(ALL_SEPARATED, 1);
         }
         return merge.run(task, input, output, context);
       }
@@ -152,7 +152,7 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
             .orElse(e);
       }
       text.frequentKey()
-          .ifPresent(key -> context.add(RunNotes.FREQUENT_KEY + key.text(), key.lines()));
+          .ifPresent(key -> context.addToCounter(RunNotes.FREQUENT_KEY + key.text(), key.lines()));
     }
   }
 }

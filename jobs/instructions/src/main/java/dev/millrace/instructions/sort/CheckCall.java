@@ -31,7 +31,7 @@ import java.util.List;
 record CheckCall(LineOrder order, SortLimits limits, SortMemory memory) implements Call {
   @Override
   public Split split() {
-    return order.ends().value() == '\n' ? new Split.Lines() : new Split.WholeFile();
+    return order.ends().terminator() == '\n' ? new Split.Lines() : new Split.WholeFile();
   }
 
   @Override
@@ -40,7 +40,7 @@ record CheckCall(LineOrder order, SortLimits limits, SortMemory memory) implemen
   }
 
   @Override
-  public int mostInputs() {
+  public int maxInputs() {
     return 1;
   }
 
@@ -49,10 +49,13 @@ record CheckCall(LineOrder order, SortLimits limits, SortMemory memory) implemen
     Check.that(input.segments().size() == 1, "%d inputs", input.segments().size());
     OrderCheck.Result result =
         new OrderCheck(order, limits, input, input.segments().getFirst()).check(memory, context);
-    context.add("lines", result.lines());
-    byte[] text = result.disorder().orElse("").getBytes(UTF_8);
+    context.addToCounter("lines", result.lines());
+    byte[] text = result.outOfOrderLine().orElse("").getBytes(UTF_8);
     ByteBuffer state = ByteBuffer.allocate(Long.BYTES + 1 + text.length);
-    state.putLong(result.lines()).put((byte) (result.disorder().isPresent() ? 1 : 0)).put(text);
+    state
+        .putLong(result.lines())
+        .put((byte) (result.outOfOrderLine().isPresent() ? 1 : 0))
+        .put(text);
     return Bytes.copyOf(state.array());
   }
 

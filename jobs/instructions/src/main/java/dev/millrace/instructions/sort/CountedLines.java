@@ -82,7 +82,7 @@ final class CountedLines implements LineSink {
   /// Ends the run, as [RunWriter#finish] does.
   Optional<SortedPart> finish() throws IOException {
     flush();
-    return writer.finish(SortedPart.ALONE, pendingLine, 0);
+    return writer.finish(SortedPart.NO_GROUP, pendingLine, 0);
   }
 
   /// Returns the repeat count of the counted line at `start`.

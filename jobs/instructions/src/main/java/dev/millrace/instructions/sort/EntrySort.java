@@ -198,7 +198,8 @@ final class EntrySort {
     }
     if (order.unique()) {
       for (int i = to - 1; i > from; i--) {
-        if (differ(entries.start(i - 1), entries.start(i), position) == LineOrder.END) {
+        if (firstDifferenceOfPair(entries.start(i - 1), entries.start(i), position)
+            == LineOrder.END) {
           entries.set(i, 0, LEFT_OUT);
         }
       }
@@ -208,21 +209,22 @@ final class EntrySort {
   /// Whether line `one` comes before `other`. Lines that agree in all words are in the order of the
   /// input.
   private boolean isBefore(int one, int other, int position) {
-    int found = differ(one, other, position);
+    int found = firstDifferenceOfPair(one, other, position);
     return found == LineOrder.END
         ? one < other
         : order.word(entries.memory(), one, found) < order.word(entries.memory(), other, found);
   }
 
-  private int differ(int one, int other, int position) {
-    return order.difference(entries.memory(), one, other, position);
+  private int firstDifferenceOfPair(int one, int other, int position) {
+    return order.firstDifference(entries.memory(), one, other, position);
   }
 
   /// The first position from `position` on at which not all entries agree.
   private int firstDifference(int from, int to, int position) {
     int first = LineOrder.END;
     for (int i = from + 1; i < to && first > position; i++) {
-      first = Math.min(first, differ(entries.start(from), entries.start(i), position));
+      first =
+          Math.min(first, firstDifferenceOfPair(entries.start(from), entries.start(i), position));
     }
     return first;
   }
@@ -351,8 +353,10 @@ final class EntrySort {
       while (next[digit] < bounds[digit + 1]) {
         long word = entries.word(next[digit]);
         int start = entries.start(next[digit]);
-        for (int own = digit(word, shift); own != digit; own = digit(word, shift)) {
-          int place = next[own]++;
+        for (int targetDigit = digit(word, shift);
+            targetDigit != digit;
+            targetDigit = digit(word, shift)) {
+          int place = next[targetDigit]++;
           long otherWord = entries.word(place);
           int otherStart = entries.start(place);
           entries.set(place, word, start);

@@ -4,8 +4,8 @@ package dev.millrace.instructions.sort;
 /// -d`), or only printable characters (`-i`).
 ///
 /// @param dictionary true for `-d`, false for `-i`
-/// @param fold whether lower case counts as upper case
-record FilteredTextKey(LineEnds ends, KeyRange range, boolean dictionary, boolean fold)
+/// @param ignoreCase whether lower case counts as upper case
+record FilteredTextKey(LineEnds ends, KeyRange range, boolean dictionary, boolean ignoreCase)
     implements SortKey {
   private boolean isCompared(byte b) {
     if (!dictionary) {
@@ -26,8 +26,8 @@ record FilteredTextKey(LineEnds ends, KeyRange range, boolean dictionary, boolea
     Words(byte[] bytes, int start) {
       this.bytes = bytes;
       int end = ends.next(bytes, start);
-      this.at = range.from(bytes, start, end);
-      this.to = range.to(bytes, start, end);
+      this.at = range.keyStart(bytes, start, end);
+      this.to = range.keyEnd(bytes, start, end);
       skipIgnored();
     }
 
@@ -42,11 +42,11 @@ record FilteredTextKey(LineEnds ends, KeyRange range, boolean dictionary, boolea
       int count = 0;
       while (count < TextWords.BYTES && at < to) {
         byte b = bytes[at++];
-        int letter = fold && b >= 'a' && b <= 'z' ? b - ('a' - 'A') : b;
+        int letter = ignoreCase && b >= 'a' && b <= 'z' ? b - ('a' - 'A') : b;
         packed |= (long) letter << (Byte.SIZE * count++);
         skipIgnored();
       }
-      return at < to ? TextWords.full(packed) : TextWords.last(packed, count);
+      return at < to ? TextWords.fullWord(packed) : TextWords.lastWord(packed, count);
     }
   }
 

@@ -13,8 +13,8 @@ package dev.millrace.instructions.sort;
 record FloatKey(LineEnds ends, KeyRange range) implements SortKey {
   private LongDouble.Place rankOf(byte[] bytes, int start) {
     int lineEnd = ends.next(bytes, start);
-    int from = range.from(bytes, start, lineEnd);
-    return LongDouble.rank(bytes, from, Math.max(from, range.to(bytes, start, lineEnd)));
+    int from = range.keyStart(bytes, start, lineEnd);
+    return LongDouble.rank(bytes, from, Math.max(from, range.keyEnd(bytes, start, lineEnd)));
   }
 
   private static long upper(LongDouble.Place place) {

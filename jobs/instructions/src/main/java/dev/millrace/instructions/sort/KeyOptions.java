@@ -3,26 +3,27 @@ package dev.millrace.instructions.sort;
 /// The modifier letters of the `sort` program that define how a key is compared: `b` and those in
 /// [#LETTERS].
 ///
-/// @param firstBlanks whether leading blanks are skipped to find the key's start
-/// @param lastBlanks whether leading blanks are skipped to find its end
+/// @param skipFirstBlanks whether leading blanks are skipped to find the key's start
+/// @param skipLastBlanks whether leading blanks are skipped to find its end
 /// @param letters the other letters, each once
-record KeyOptions(boolean firstBlanks, boolean lastBlanks, String letters) {
+record KeyOptions(boolean skipFirstBlanks, boolean skipLastBlanks, String letters) {
   static final KeyOptions NONE = new KeyOptions(false, false, "");
 
   /// All letters except `b`.
   static final String LETTERS = "dfghinr";
 
   KeyOptions withFirstBlanks() {
-    return new KeyOptions(true, lastBlanks, letters);
+    return new KeyOptions(true, skipLastBlanks, letters);
   }
 
   KeyOptions withLastBlanks() {
-    return new KeyOptions(firstBlanks, true, letters);
+    return new KeyOptions(skipFirstBlanks, true, letters);
   }
 
   /// Returns these options with one of [#LETTERS] added.
   KeyOptions with(char letter) {
-    return new KeyOptions(firstBlanks, lastBlanks, has(letter) ? letters : letters + letter);
+    return new KeyOptions(
+        skipFirstBlanks, skipLastBlanks, has(letter) ? letters : letters + letter);
   }
 
   boolean has(char letter) {
@@ -34,17 +35,17 @@ record KeyOptions(boolean firstBlanks, boolean lastBlanks, String letters) {
   }
 
   /// Whether no modifiers were given, in which case the key inherits the global options.
-  boolean none() {
+  boolean isEmpty() {
     return equals(NONE);
   }
 
   /// Whether the text is compared unchanged, perhaps in reverse order.
-  boolean plain() {
-    return !firstBlanks && !lastBlanks && letters.replace("r", "").isEmpty();
+  boolean comparesUnchangedText() {
+    return !skipFirstBlanks && !skipLastBlanks && letters.replace("r", "").isEmpty();
   }
 
   /// Returns the letters that conflict with each other, or an empty string if there is no conflict.
-  String conflict() {
+  String conflictingLetters() {
     StringBuilder kinds = new StringBuilder();
     for (char letter : new char[] {'d', 'g', 'h', 'i', 'n'}) {
       kinds.append(has(letter) ? String.valueOf(letter) : "");

@@ -35,7 +35,7 @@ record KeyRange(
   }
 
   /// The start of the key in the line from `start` to `end`.
-  int from(byte[] bytes, int start, int end) {
+  int keyStart(byte[] bytes, int start, int end) {
     int at = start;
     for (int field = 0; field < firstField && at < end; field++) {
       at = fieldEnd(bytes, at, end);
@@ -50,7 +50,7 @@ record KeyRange(
   }
 
   /// The end of the key. If this is before its start, the key is empty.
-  int to(byte[] bytes, int start, int end) {
+  int keyEnd(byte[] bytes, int start, int end) {
     if (lastField == LINE_END) {
       return end;
     }

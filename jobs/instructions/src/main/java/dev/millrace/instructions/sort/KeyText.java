@@ -22,8 +22,8 @@ final class KeyText {
           firstByte,
           lastField,
           lastBytes,
-          effective.firstBlanks(),
-          effective.lastBlanks());
+          effective.skipFirstBlanks(),
+          effective.skipLastBlanks());
     }
   }
 
@@ -43,10 +43,10 @@ final class KeyText {
     record Bad(String why) implements Read {}
   }
 
-  static Read read(String text) {
-    KeyText reading = new KeyText(text);
-    Optional<Typed> key = reading.key();
-    return key.isPresent() ? new Read.Good(key.get()) : new Read.Bad(reading.firstError);
+  static Read parse(String text) {
+    KeyText parser = new KeyText(text);
+    Optional<Typed> key = parser.key();
+    return key.isPresent() ? new Read.Good(key.get()) : new Read.Bad(parser.firstError);
   }
 
   private Optional<Typed> key() {
@@ -75,7 +75,7 @@ final class KeyText {
             options));
   }
 
-  private int number(String what, int least) {
+  private int number(String what, int minimum) {
     int begin = at;
     long number = 0;
     while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
@@ -84,7 +84,7 @@ final class KeyText {
     }
     if (at == begin) {
       fail("the number of a " + what + " is missing");
-    } else if (number < least) {
+    } else if (number < minimum) {
       fail("a " + what + " has the number 0: the first one is 1");
     }
     return (int) number;
@@ -104,9 +104,9 @@ final class KeyText {
   }
 
   private boolean consume(char expected) {
-    boolean there = at < text.length() && text.charAt(at) == expected;
-    at += there ? 1 : 0;
-    return there;
+    boolean matches = at < text.length() && text.charAt(at) == expected;
+    at += matches ? 1 : 0;
+    return matches;
   }
 
   private void fail(String why) {

@@ -27,7 +27,7 @@ final class LineBlock {
   private int indexedBytes; // the index after the last line that has an entry
   private int filled;
 
-  /// @param memory an array of at least [SortLimits#leastBlockBytes]
+  /// @param memory an array of at least [SortLimits#minBlockBytes]
   LineBlock(byte[] memory, LineOrder order, int maxLineBytes, PieceInput input) {
     this.memory = memory;
     this.entries = new Entries(memory);
@@ -61,16 +61,16 @@ final class LineBlock {
       if (filled - indexedBytes > maxLineBytes) {
         throw tooLong();
       }
-      int room =
+      int freeBytes =
           entries.lineCapacityWithOneMoreEntry() - filled - 1; // 1 for a missing line terminator
-      if (room <= 0) {
+      if (freeBytes <= 0) {
         return true;
       }
-      int count = read(Math.min(room, READ_BYTES));
+      int count = read(Math.min(freeBytes, READ_BYTES));
       if (count > 0) {
         filled += count;
       } else if (filled > indexedBytes) {
-        memory[filled++] = order.ends().value();
+        memory[filled++] = order.ends().terminator();
       } else if (!nextSegment()) {
         return entries.count() > 0;
       }

@@ -26,14 +26,14 @@ final class LineEnds {
   }
 
   /// Returns the terminator byte: a line feed, or NUL for `sort -z`.
-  byte value() {
+  byte terminator() {
     return terminator;
   }
 
   /// Searches eight bytes at once for the terminator. In the result, the lowest set bit is the top
   /// bit of the first byte that matches, counting from the lowest byte, and any higher bits are
   /// meaningless. Returns 0 if no byte matches.
-  long marks(long eight) {
+  long terminatorMask(long eight) {
     long zeroAtEnd = eight ^ pattern;
     return (zeroAtEnd - LOW_BITS) & ~zeroAtEnd & HIGH_BITS;
   }
@@ -42,7 +42,7 @@ final class LineEnds {
   int next(byte[] bytes, int from) {
     int at = from;
     while (true) {
-      long marks = marks((long) LONGS.get(bytes, at));
+      long marks = terminatorMask((long) LONGS.get(bytes, at));
       if (marks != 0) {
         return at + (Long.numberOfTrailingZeros(marks) >>> 3);
       }
@@ -52,15 +52,15 @@ final class LineEnds {
 
   /// Returns the index of the first terminator in the eight bytes at `from`, or the index after
   /// those bytes if there is none. This uses no branches.
-  int skip(byte[] bytes, int from) {
-    return from + (Long.numberOfTrailingZeros(marks((long) LONGS.get(bytes, from))) >>> 3);
+  int nextInEightBytes(byte[] bytes, int from) {
+    return from + (Long.numberOfTrailingZeros(terminatorMask((long) LONGS.get(bytes, from))) >>> 3);
   }
 
   /// Returns the index of the first terminator at or after `from`, or `to` if there is none before
   /// it.
   int next(byte[] bytes, int from, int to) {
     for (int at = from; at < to; at += Long.BYTES) {
-      long marks = marks((long) LONGS.get(bytes, at));
+      long marks = terminatorMask((long) LONGS.get(bytes, at));
       if (marks != 0) {
         return Math.min(to, at + (Long.numberOfTrailingZeros(marks) >>> 3));
       }

@@ -13,10 +13,10 @@ record LineKey(LineEnds ends, int skippedBytes) implements SortKey {
   @Override
   public long word(byte[] bytes, int start, int index) {
     long eight = (long) LineEnds.LONGS.get(bytes, start + skippedBytes + index * TextWords.BYTES);
-    long marks = ends.marks(eight);
+    long marks = ends.terminatorMask(eight);
     return marks == 0
-        ? TextWords.full(eight)
-        : TextWords.last(eight, Long.numberOfTrailingZeros(marks) >>> 3);
+        ? TextWords.fullWord(eight)
+        : TextWords.lastWord(eight, Long.numberOfTrailingZeros(marks) >>> 3);
   }
 
   @Override

@@ -60,15 +60,15 @@ final class LineOrder {
             .toArray();
   }
 
-  private LineOrder(LineOrder same, Ties ties) {
-    this.ends = same.ends;
+  private LineOrder(LineOrder original, Ties ties) {
+    this.ends = original.ends;
     this.ties = ties;
-    this.keys = same.keys;
-    this.flipMasks = same.flipMasks;
+    this.keys = original.keys;
+    this.flipMasks = original.flipMasks;
   }
 
   /// Returns a copy of this order that keeps all equal lines, in input order.
-  LineOrder withTies() {
+  LineOrder keepingEqualLines() {
     return new LineOrder(this, Ties.INPUT_ORDER);
   }
 
@@ -86,7 +86,7 @@ final class LineOrder {
   }
 
   /// Whether each line begins with a repeat count that isn't compared (see [CountedLines]).
-  boolean counted() {
+  boolean hasRepeatCounts() {
     return keys[0] instanceof LineKey key && key.skippedBytes() > 0;
   }
 
@@ -117,7 +117,7 @@ final class LineOrder {
   ///
   /// @param one the start of the first line in `bytes`
   /// @param other the start of the second line
-  int difference(byte[] bytes, int one, int other, int position) {
+  int firstDifference(byte[] bytes, int one, int other, int position) {
     int index = position & INDEX_MASK;
     for (int key = position >>> INDEX_BITS; key < keys.length; key++) {
       int found = keys[key].difference(bytes, one, other, index);
@@ -134,16 +134,16 @@ final class LineOrder {
   LinePrefix prefix(byte[] bytes, int start, int maxWords) {
     long[] words = new long[maxWords];
     int count = 0;
-    boolean whole = false;
+    boolean complete = false;
     for (int key = 0; key < keys.length && count < maxWords; key++) {
       int from = count;
       count = keys[key].words(bytes, start, words, from);
-      whole = key == keys.length - 1 && keys[key].isLast(words[count - 1]);
+      complete = key == keys.length - 1 && keys[key].isLast(words[count - 1]);
       for (int i = from; i < count; i++) {
         words[i] ^= flipMasks[key];
       }
     }
-    return new LinePrefix(Arrays.copyOf(words, count), whole);
+    return new LinePrefix(Arrays.copyOf(words, count), complete);
   }
 
   /// Whether the line comes before all lines that begin with `prefix`, which is not empty.

@@ -10,13 +10,13 @@ final class LinePrefix implements Comparable<LinePrefix> {
   static final LinePrefix NONE = new LinePrefix(new long[0], false);
 
   private final long[] words;
-  private final boolean whole;
+  private final boolean complete;
 
   /// @param words the words, which are not copied
-  /// @param whole whether these are all of the line's words
-  LinePrefix(long[] words, boolean whole) {
+  /// @param complete whether these are all of the line's words
+  LinePrefix(long[] words, boolean complete) {
     this.words = words;
-    this.whole = whole;
+    this.complete = complete;
   }
 
   int length() {
@@ -27,12 +27,12 @@ final class LinePrefix implements Comparable<LinePrefix> {
     return words[index];
   }
 
-  boolean isWhole() {
-    return whole;
+  boolean isComplete() {
+    return complete;
   }
 
   /// Returns the number of leading words that this prefix has in common with `other`.
-  int shared(LinePrefix other) {
+  int commonWordCount(LinePrefix other) {
     int mismatch = Arrays.mismatch(words, other.words);
     return mismatch < 0 ? words.length : mismatch;
   }
@@ -45,14 +45,14 @@ final class LinePrefix implements Comparable<LinePrefix> {
   /// Whether all lines that begin with this prefix come before all lines that begin with `other`.
   /// If neither prefix is before the other, one of them begins with the other.
   boolean isBefore(LinePrefix other) {
-    int shared = shared(other);
+    int shared = commonWordCount(other);
     return shared < Math.min(words.length, other.words.length)
         && words[shared] < other.words[shared];
   }
 
   /// Whether both prefixes are complete lines with the same words.
   boolean isSameLine(LinePrefix other) {
-    return whole && other.whole && Arrays.equals(words, other.words);
+    return complete && other.complete && Arrays.equals(words, other.words);
   }
 
   /// Orders prefixes by the lowest line that could begin with each.

@@ -36,6 +36,7 @@ final class LongDouble {
 
   /// The binary exponent of the smallest subnormal number.
   private static final int MIN_EXPONENT = 1 - BIAS - (PRECISION - 1);
+
   private static final int INFINITY = 0x7fff;
   private static final int FRACTION_BITS = 63;
   private static final int LOWER_BITS = 16;
@@ -111,8 +112,8 @@ final class LongDouble {
       return BigInteger.ZERO;
     }
     int base = hexadecimal ? 16 : text.startsWith("0") ? 8 : 10;
-    BigInteger most = BigInteger.TWO.pow(Long.SIZE).subtract(BigInteger.ONE);
-    return new BigInteger(hexadecimal ? text.substring(2) : text, base).min(most);
+    BigInteger maxPayload = BigInteger.TWO.pow(Long.SIZE).subtract(BigInteger.ONE);
+    return new BigInteger(hexadecimal ? text.substring(2) : text, base).min(maxPayload);
   }
 
   /// Returns the rank of a NaN. GNU `sort` compares the bytes of NaNs, lowest first: seven bytes of
@@ -205,11 +206,11 @@ final class LongDouble {
         digits.append('1');
         scale++;
       }
-      BigInteger whole = new BigInteger(digits.toString(), base);
+      BigInteger significand = new BigInteger(digits.toString(), base);
       boolean binary = base == 16;
       long power = exponent() - (binary ? 4 * scale : scale);
       // The approximate number of digits before the point, in base 2 or 10.
-      long size = power + (binary ? whole.bitLength() : digits.length());
+      long size = power + (binary ? significand.bitLength() : digits.length());
       if (size > (binary ? 16_390 : 4_940)) {
         return number(minus, INFINITY, 0);
       }
@@ -221,8 +222,8 @@ final class LongDouble {
               ? BigInteger.ONE.shiftLeft((int) Math.abs(power))
               : BigInteger.TEN.pow((int) Math.abs(power));
       return power >= 0
-          ? rounded(minus, whole.multiply(factor), BigInteger.ONE)
-          : rounded(minus, whole, factor);
+          ? rounded(minus, significand.multiply(factor), BigInteger.ONE)
+          : rounded(minus, significand, factor);
     }
   }
 

@@ -31,10 +31,11 @@ record MergeCall(SortCall sort) implements Call {
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
     for (Segment segment : input.segments()) {
       OrderCheck check =
-          new OrderCheck(sort.order().withTies(), sort.limits(), new Uncounted(input), segment);
+          new OrderCheck(
+              sort.order().keepingEqualLines(), sort.limits(), new Uncounted(input), segment);
       check
           .check(sort.memory(), context)
-          .disorder()
+          .outOfOrderLine()
           .ifPresent(line -> {
             throw refused(segment, line);
           });
@@ -64,10 +65,10 @@ record MergeCall(SortCall sort) implements Call {
 
     @Override
     public int read(Segment segment, long position, byte[] target, int offset, int length) {
-      int most = (int) Math.min(length, segment.lengthBytes() - position);
-      return most == 0
+      int maxLength = (int) Math.min(length, segment.lengthBytes() - position);
+      return maxLength == 0
           ? 0
-          : input.readInput(segment, segment.offset() + position, target, offset, most);
+          : input.readInput(segment, segment.offset() + position, target, offset, maxLength);
     }
 
     @Override

@@ -28,14 +28,14 @@ final class MergePlan implements StagePlan {
   }
 
   @Override
-  public MergeStage after(int stage, List<TaskResult> results) {
-    return after(results, line -> line);
+  public MergeStage nextStage(int stage, List<TaskResult> results) {
+    return nextStage(results, line -> line);
   }
 
   /// Plans the stage that merges the runs described by the previous stage's results.
   ///
   /// @param toBoundary maps a sampled line to a boundary at or before it at which a range may start
-  MergeStage after(List<TaskResult> results, UnaryOperator<LinePrefix> toBoundary) {
+  MergeStage nextStage(List<TaskResult> results, UnaryOperator<LinePrefix> toBoundary) {
     List<SortedRun> runs = SortedRun.of(results, order.unique());
     List<Group> groups = new ArrayList<>();
     for (List<SortedRun> group : groups(runs)) {
@@ -65,7 +65,7 @@ final class MergePlan implements StagePlan {
   private List<List<SortedRun>> groups(List<SortedRun> runs) {
     long neededBytes = LineEnds.SPARE_BYTES;
     for (SortedRun run : runs) {
-      neededBytes += limits.runBytes(run.longestBytes());
+      neededBytes += limits.runBytes(run.longestLineBytes());
     }
     int maxRunsPerGroup =
         neededBytes <= limits.mergeBytes() ? runs.size() : runsPerGroup(runs.size(), neededBytes);
@@ -73,7 +73,7 @@ final class MergePlan implements StagePlan {
     List<SortedRun> group = new ArrayList<>();
     long bytes = LineEnds.SPARE_BYTES;
     for (SortedRun run : runs) {
-      int more = limits.runBytes(run.longestBytes());
+      int more = limits.runBytes(run.longestLineBytes());
       if (group.size() == maxRunsPerGroup || bytes + more > limits.mergeBytes()) {
         groups.add(List.copyOf(group));
         group.clear();

@@ -103,13 +103,13 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
       int minBytes = LineEnds.SPARE_BYTES;
       long total = 0;
       for (SortedRun run : group.runs()) {
-        minBytes += limits.runBytes(run.longestBytes());
+        minBytes += limits.runBytes(run.longestLineBytes());
         total += run.sizeBytes();
       }
       // The sizes of the ranges are not known yet, because finding them needs memory: assume twice
       // the average.
-      long useful = minBytes + 2 * total / group.ranges();
-      return memory.take(minBytes, useful, context);
+      long usefulBytes = minBytes + 2 * total / group.ranges();
+      return memory.take(minBytes, usefulBytes, context);
     }
 
     /// Merges this task's range into `output`, and describes what was written. Returns empty if the
@@ -129,7 +129,7 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
           new RunWriter(
               output, context.buffer(), order, last ? Long.MAX_VALUE : limits.sampleBytes(size));
       int lastLine = new RunMerge(order, bytes, readers(sources, bytes)).writeTo(writer);
-      context.add("lines", writer.lines());
+      context.addToCounter("lines", writer.lines());
       return writer.finish(groupIndex, bytes, lastLine);
     }
 
@@ -152,9 +152,9 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
       RunSearch search = new RunSearch(reader, bytes, order, Math.max(2, limits.stepBytes() / 2));
       List<Source> sources = new ArrayList<>();
       for (SortedRun run : group.runs()) {
-        List<Slice> slices = search.range(run.withSamples(input.parts()), low, high);
+        List<Slice> slices = search.slicesInRange(run.withSamples(input.parts()), low, high);
         if (!slices.isEmpty()) {
-          sources.add(new Source(slices, run.longestBytes()));
+          sources.add(new Source(slices, run.longestLineBytes()));
         }
       }
       return sources;
@@ -183,8 +183,8 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
     private void copy(Source source, byte[] bytes, OutputStream output) throws IOException {
       for (Slice slice : source.slices()) {
         for (long at = slice.from(); at < slice.to(); ) {
-          int most = (int) Math.min(bytes.length, slice.to() - at);
-          int count = input.read(slice.task(), at, bytes, 0, most);
+          int maxLength = (int) Math.min(bytes.length, slice.to() - at);
+          int count = input.read(slice.task(), at, bytes, 0, maxLength);
           Check.that(count > 0, "task %d wrote less than it said", slice.task());
           output.write(bytes, 0, count);
           at += count;

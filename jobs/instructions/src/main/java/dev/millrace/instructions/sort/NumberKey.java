@@ -37,19 +37,19 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
   /// The position of the digits in the line.
   ///
   /// @param first the first digit that is not a leading zero, or the point
-  /// @param whole the number of digits before the point
+  /// @param integerDigits the number of digits before the point
   /// @param count the number of all digits, without zeros at the end; 0 for the number 0
-  private record Digits(boolean negative, int first, int whole, int count) {
+  private record Digits(boolean negative, int first, int integerDigits, int count) {
     /// The value of a digit plus 1; 0 after the last one.
     int digit(byte[] bytes, int index) {
       if (index >= count) {
         return 0;
       }
-      return bytes[first + index + (index < whole ? 0 : 1)] - '0' + 1;
+      return bytes[first + index + (index < integerDigits ? 0 : 1)] - '0' + 1;
     }
 
     int firstWordDigits() {
-      return whole < LONG_COUNT_MARKER ? FIRST_WORD_DIGITS : LARGE_FIRST_WORD_DIGITS;
+      return integerDigits < LONG_COUNT_MARKER ? FIRST_WORD_DIGITS : LARGE_FIRST_WORD_DIGITS;
     }
 
     long word(byte[] bytes, int index) {
@@ -58,16 +58,16 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
       }
       long word = 0;
       int from = 0;
-      int most = firstWordDigits();
+      int digitLimit = firstWordDigits();
       if (index > 0) {
-        from = most + (index - 1) * WORD_DIGITS;
-        most = WORD_DIGITS;
-      } else if (whole < LONG_COUNT_MARKER) {
-        word = POSITIVE | whole;
+        from = digitLimit + (index - 1) * WORD_DIGITS;
+        digitLimit = WORD_DIGITS;
+      } else if (integerDigits < LONG_COUNT_MARKER) {
+        word = POSITIVE | integerDigits;
       } else {
-        word = (POSITIVE | LONG_COUNT_MARKER) << LARGE_BITS | whole;
+        word = (POSITIVE | LONG_COUNT_MARKER) << LARGE_BITS | integerDigits;
       }
-      for (int i = from; i < from + most; i++) {
+      for (int i = from; i < from + digitLimit; i++) {
         word = word << DIGIT_BITS | digit(bytes, i);
       }
       return negative ? ~word : word;
@@ -76,8 +76,8 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
 
   private Digits number(byte[] bytes, int start) {
     int end = ends.next(bytes, start);
-    int at = range.from(bytes, start, end);
-    int to = range.to(bytes, start, end);
+    int at = range.keyStart(bytes, start, end);
+    int to = range.keyEnd(bytes, start, end);
     while (at < to && KeyRange.isBlank(bytes[at])) {
       at++;
     }
@@ -88,7 +88,7 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
     }
     int first = at;
     at = afterDigits(bytes, at, to);
-    int whole = at - first;
+    int integerDigits = at - first;
     int last = at;
     if (at < to && bytes[at] == '.') {
       last = afterDigits(bytes, at + 1, to);
@@ -98,12 +98,12 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
       last = last == at + 1 ? at : last;
     }
     if (last > at) {
-      return new Digits(minus, first, whole, last - first - 1);
+      return new Digits(minus, first, integerDigits, last - first - 1);
     }
     while (last > first && bytes[last - 1] == '0') {
       last--;
     }
-    return new Digits(minus && last > first, first, whole, last - first);
+    return new Digits(minus && last > first, first, integerDigits, last - first);
   }
 
   private static int afterDigits(byte[] bytes, int from, int to) {
@@ -146,11 +146,11 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
     if (a.word(bytes, 0) != b.word(bytes, 0)) {
       return 0;
     }
-    int most = Math.max(a.count(), b.count());
+    int digitLimit = Math.max(a.count(), b.count());
     int digit = a.firstWordDigits();
-    while (digit < most && a.digit(bytes, digit) == b.digit(bytes, digit)) {
+    while (digit < digitLimit && a.digit(bytes, digit) == b.digit(bytes, digit)) {
       digit++;
     }
-    return digit >= most ? -1 : 1 + (digit - a.firstWordDigits()) / WORD_DIGITS;
+    return digit >= digitLimit ? -1 : 1 + (digit - a.firstWordDigits()) / WORD_DIGITS;
   }
 }

@@ -27,8 +27,8 @@ final class OrderCheck {
   /// The outcome of checking a segment.
   ///
   /// @param lines the number of the segment's lines that were checked
-  /// @param disorder the last line checked, if it is out of order
-  record Result(long lines, Optional<String> disorder) {}
+  /// @param outOfOrderLine the last line checked, if it is out of order
+  record Result(long lines, Optional<String> outOfOrderLine) {}
 
   private final LineOrder order;
   private final SortLimits limits;
@@ -53,8 +53,9 @@ final class OrderCheck {
     }
     long inputBytes = segment.offset() + segment.lengthBytes();
     int longest = (int) Math.min(limits.longestLineBytes(), inputBytes);
-    int least = 2 * (longest + 1) + LineEnds.SPARE_BYTES + (int) Math.min(READ_BYTES, inputBytes);
-    try (SortMemory.Grant grant = sortMemory.take(least, least, context)) {
+    int neededBytes =
+        2 * (longest + 1) + LineEnds.SPARE_BYTES + (int) Math.min(READ_BYTES, inputBytes);
+    try (SortMemory.Grant grant = sortMemory.take(neededBytes, neededBytes, context)) {
       memory = grant.bytes();
       return check(lineBefore());
     }
@@ -76,7 +77,7 @@ final class OrderCheck {
   }
 
   private boolean outOfOrder() {
-    int found = order.difference(memory, previous, start, LineOrder.FIRST);
+    int found = order.firstDifference(memory, previous, start, LineOrder.FIRST);
     if (found == LineOrder.END) {
       return order.unique();
     }
@@ -96,7 +97,7 @@ final class OrderCheck {
         if (filled == start) {
           return -1;
         }
-        memory[filled++] = order.ends().value(); // the last line may lack its terminator
+        memory[filled++] = order.ends().terminator(); // the last line may lack its terminator
       }
       at = order.ends().next(memory, start + scannedBytes, filled);
     }
@@ -110,21 +111,22 @@ final class OrderCheck {
       return false;
     }
     requireLength(filled - start);
-    int room = memory.length - LineEnds.SPARE_BYTES - 1 - filled;
-    if (room < READ_BYTES && previous > 0) {
+    int freeBytes = memory.length - LineEnds.SPARE_BYTES - 1 - filled;
+    if (freeBytes < READ_BYTES && previous > 0) {
       System.arraycopy(memory, previous, memory, 0, filled - previous);
       filled -= previous;
       start -= previous;
       previous = 0;
-      room = memory.length - LineEnds.SPARE_BYTES - 1 - filled;
+      freeBytes = memory.length - LineEnds.SPARE_BYTES - 1 - filled;
     }
     boolean before = position < segment.offset();
-    int most =
-        (int) Math.min(Math.min(room, READ_BYTES), (before ? segment.offset() : end) - position);
+    int maxLength =
+        (int)
+            Math.min(Math.min(freeBytes, READ_BYTES), (before ? segment.offset() : end) - position);
     int count =
         before
-            ? input.readInput(segment, position, memory, filled, most)
-            : input.read(segment, position - segment.offset(), memory, filled, most);
+            ? input.readInput(segment, position, memory, filled, maxLength)
+            : input.read(segment, position - segment.offset(), memory, filled, maxLength);
     position += count;
     filled += count;
     return count > 0;
@@ -151,7 +153,7 @@ final class OrderCheck {
         n += input.readInput(segment, from + n, step, n, length - n);
       }
       for (int i = length; i > 0; i--) {
-        if (step[i - 1] == order.ends().value()) {
+        if (step[i - 1] == order.ends().terminator()) {
           return from + i;
         }
       }

@@ -85,7 +85,7 @@ final class PartCodec {
   }
 
   private static int size(LinePrefix prefix, LinePrefix before) {
-    return PREFIX_BYTES + Long.BYTES * (prefix.length() - prefix.shared(before));
+    return PREFIX_BYTES + Long.BYTES * (prefix.length() - prefix.commonWordCount(before));
   }
 
   private static void put(ByteBuffer buffer, SortedPart part, boolean counted) {
@@ -93,7 +93,7 @@ final class PartCodec {
     if (counted) {
       buffer.putLong(part.textBytes());
     }
-    buffer.putInt(part.longestBytes()).putInt(part.samples().size());
+    buffer.putInt(part.longestLineBytes()).putInt(part.samples().size());
     LinePrefix before = LinePrefix.NONE;
     for (Sample sample : part.samples()) {
       buffer.putLong(sample.offset());
@@ -107,9 +107,9 @@ final class PartCodec {
   }
 
   private static void put(ByteBuffer buffer, LinePrefix prefix, LinePrefix before) {
-    int shared = prefix.shared(before);
+    int shared = prefix.commonWordCount(before);
     buffer.put((byte) shared).put((byte) (prefix.length() - shared));
-    buffer.put((byte) (prefix.isWhole() ? 1 : 0));
+    buffer.put((byte) (prefix.isComplete() ? 1 : 0));
     for (int i = shared; i < prefix.length(); i++) {
       buffer.putLong(prefix.word(i));
     }
@@ -148,10 +148,10 @@ final class PartCodec {
   private static LinePrefix prefix(ByteBuffer buffer, LinePrefix before) {
     int shared = buffer.get();
     long[] words = new long[shared + buffer.get()];
-    boolean whole = buffer.get() != 0;
+    boolean complete = buffer.get() != 0;
     for (int i = 0; i < words.length; i++) {
       words[i] = i < shared ? before.word(i) : buffer.getLong();
     }
-    return new LinePrefix(words, whole);
+    return new LinePrefix(words, complete);
   }
 }

@@ -55,7 +55,7 @@ final class RunMerge {
       begin(i);
     }
     boolean unique = order.unique();
-    int winner = play(1);
+    int winner = playMatches(1);
     int last = 0;
     while (differsAt[winner] != NO_LINE) {
       RunReader run = runs[winner];
@@ -63,7 +63,7 @@ final class RunMerge {
         writer.line(memory, run.start(), run.end());
       }
       advance(winner, run);
-      last = run.previous();
+      last = run.previousStart();
       winner = replay(winner);
     }
     return last;
@@ -93,7 +93,9 @@ final class RunMerge {
     }
     int next = order.next(LineOrder.FIRST, word);
     int position =
-        next == LineOrder.END ? next : order.difference(memory, run.previous(), run.start(), next);
+        next == LineOrder.END
+            ? next
+            : order.firstDifference(memory, run.previousStart(), run.start(), next);
     setCode(index, position, run.start());
   }
 
@@ -107,11 +109,11 @@ final class RunMerge {
   /// Plays the matches at a node and below it.
   ///
   /// @return the winner
-  private int play(int node) {
+  private int playMatches(int node) {
     if (node >= losers.length) {
       return node - losers.length;
     }
-    return match(node, play(2 * node), play(2 * node + 1));
+    return match(node, playMatches(2 * node), playMatches(2 * node + 1));
   }
 
   /// Replays the matches on the path from a run to the root.
@@ -151,7 +153,7 @@ final class RunMerge {
     int oneStart = runs[one].start();
     int otherStart = runs[other].start();
     int position =
-        from == LineOrder.END ? from : order.difference(memory, oneStart, otherStart, from);
+        from == LineOrder.END ? from : order.firstDifference(memory, oneStart, otherStart, from);
     boolean first;
     if (position == LineOrder.END) {
       first = one < other;

@@ -84,7 +84,7 @@ final class RunReader {
   }
 
   /// The start of the previous line in memory; the same as [#start] for the first line.
-  int previous() {
+  int previousStart() {
     return previous;
   }
 
@@ -102,18 +102,19 @@ final class RunReader {
     if (slice == slices.size()) {
       return false;
     }
-    makeRoom();
-    Slice now = slices.get(slice);
+    compactBuffer();
+    Slice current = slices.get(slice);
     int count =
-        input.read(now.task(), position, memory, filled, nextReadBytes(now.to() - position));
-    Check.that(count > 0, "task %d wrote less than it said", now.task());
+        input.read(
+            current.task(), position, memory, filled, nextReadBytes(current.to() - position));
+    Check.that(count > 0, "task %d wrote less than it said", current.task());
     position += count;
     filled += count;
     return true;
   }
 
   /// Moves the lines that are still needed to the front if a read would not fit after them.
-  private void makeRoom() {
+  private void compactBuffer() {
     int unused = previous - memoryFrom;
     if (unused > 0 && memoryTo - filled < maxReadBytes) {
       System.arraycopy(memory, previous, memory, memoryFrom, filled - previous);
@@ -127,8 +128,8 @@ final class RunReader {
   /// Returns the size of the next read: as much as fits, shortened where possible to end at the
   /// boundary of a storage frame.
   private int nextReadBytes(long left) {
-    int most = (int) Math.min(left, Math.min(maxReadBytes, memoryTo - filled));
-    int beyondFrame = (int) ((position + most) % Limits.FRAME_BYTES);
-    return most < left && beyondFrame < most ? most - beyondFrame : most;
+    int maxLength = (int) Math.min(left, Math.min(maxReadBytes, memoryTo - filled));
+    int beyondFrame = (int) ((position + maxLength) % Limits.FRAME_BYTES);
+    return maxLength < left && beyondFrame < maxLength ? maxLength - beyondFrame : maxLength;
   }
 }

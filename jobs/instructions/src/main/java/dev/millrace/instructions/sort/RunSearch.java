@@ -32,11 +32,11 @@ final class RunSearch {
   /// @param run the run, including its samples
   /// @param low empty to begin at the start of the run
   /// @param high empty to continue to the end of the run
-  List<Slice> range(SortedRun run, Optional<LinePrefix> low, Optional<LinePrefix> high) {
+  List<Slice> slicesInRange(SortedRun run, Optional<LinePrefix> low, Optional<LinePrefix> high) {
     List<Slice> slices = new ArrayList<>();
     for (Place place : run.parts()) {
-      long from = low.map(prefix -> edge(place, prefix)).orElse(0L);
-      long to = high.map(prefix -> edge(place, prefix)).orElse(place.part().sizeBytes());
+      long from = low.map(prefix -> lowerBound(place, prefix)).orElse(0L);
+      long to = high.map(prefix -> lowerBound(place, prefix)).orElse(place.part().sizeBytes());
       if (from < to) {
         slices.add(new Slice(place.task(), place.offset() + from, place.offset() + to));
       }
@@ -46,7 +46,7 @@ final class RunSearch {
 
   /// Returns the offset of the first line in the part that is not before `prefix`, or the part's
   /// size if there is none.
-  long edge(Place place, LinePrefix prefix) {
+  long lowerBound(Place place, LinePrefix prefix) {
     SortedPart part = place.part();
     if (part.last().isBefore(prefix)) {
       return part.sizeBytes();
@@ -76,11 +76,11 @@ final class RunSearch {
       }
     }
     return from < to
-        ? edgeInWindow(place, prefix, slice(place, from, boundary), to).orElse(boundary)
+        ? lowerBoundInWindow(place, prefix, slice(place, from, boundary), to).orElse(boundary)
         : boundary;
   }
 
-  private Optional<Long> edgeInWindow(Place place, LinePrefix prefix, Slice lines, long to) {
+  private Optional<Long> lowerBoundInWindow(Place place, LinePrefix prefix, Slice lines, long to) {
     reader.begin(List.of(lines), windowBytes);
     while (reader.next() && offset(place) < to) {
       if (!order.isBefore(memory, reader.start(), prefix)) {

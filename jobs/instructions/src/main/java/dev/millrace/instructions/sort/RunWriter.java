@@ -30,7 +30,7 @@ final class RunWriter implements LineSink {
     this.output = output;
     this.buffer = buffer;
     this.order = order;
-    this.counted = order.counted();
+    this.counted = order.hasRepeatCounts();
     this.sampleBytes = sampleBytes;
   }
 
@@ -61,7 +61,7 @@ final class RunWriter implements LineSink {
   private void sample(byte[] bytes, int start) {
     nextSample = textBytes + sampleBytes;
     LinePrefix line = order.prefix(bytes, start, SortedPart.MAX_WORDS);
-    int shared = line.shared(lastSample);
+    int shared = line.commonWordCount(lastSample);
     if (samples.isEmpty()) {
       samples.add(new Sample(written, line, textBytes));
     } else if (shared < line.length()) {

@@ -38,7 +38,7 @@ final class SortArguments {
     options.given().forEach(this::applyOption);
   }
 
-  Work work() {
+  Work mode() {
     return work;
   }
 
@@ -51,7 +51,7 @@ final class SortArguments {
       case "key" -> addKey(value);
       case "merge" -> work = work == Work.CHECK ? work : Work.MERGE;
       case "stable" -> stable = true;
-      case "sort" -> globalOptions = globalOptions.with(kind(value));
+      case "sort" -> globalOptions = globalOptions.with(optionLetterFor(value));
       case "field-separator" -> setSeparator(value);
       case "unique" -> unique = true;
       case "zero-terminated" -> ends = NULS;
@@ -68,7 +68,7 @@ final class SortArguments {
     work = Work.CHECK;
   }
 
-  private char kind(String word) {
+  private char optionLetterFor(String word) {
     return switch (word) {
       case "general-numeric" -> 'g';
       case "human-numeric" -> 'h';
@@ -85,7 +85,7 @@ final class SortArguments {
       throw SortInstruction.INFO.invalid(
           "option -k", "it is given more than " + LineOrder.MAX_KEYS + " times");
     }
-    switch (KeyText.read(value)) {
+    switch (KeyText.parse(value)) {
       case KeyText.Read.Good good -> keys.add(good.key());
       case KeyText.Read.Bad bad ->
           throw SortInstruction.INFO.invalid(
@@ -111,9 +111,9 @@ final class SortArguments {
   LineOrder order() {
     List<Directed> order = new ArrayList<>();
     for (KeyText.Typed key : keys) {
-      order.add(key(key, key.options().none() ? globalOptions : key.options()));
+      order.add(key(key, key.options().isEmpty() ? globalOptions : key.options()));
     }
-    if (order.isEmpty() && !globalOptions.plain()) {
+    if (order.isEmpty() && !globalOptions.comparesUnchangedText()) {
       KeyText.Typed line = new KeyText.Typed(0, 0, KeyRange.LINE_END, 0, globalOptions);
       order.add(key(line, globalOptions));
     }
@@ -126,9 +126,9 @@ final class SortArguments {
   }
 
   private Directed key(KeyText.Typed key, KeyOptions options) {
-    if (!options.conflict().isEmpty()) {
+    if (!options.conflictingLetters().isEmpty()) {
       throw SortInstruction.INFO.invalid(
-          "options '-" + options.conflict() + "'", "they can't be combined");
+          "options '-" + options.conflictingLetters() + "'", "they can't be combined");
     }
     return new Directed(key(key.range(separator, options), options), options.descending());
   }

@@ -33,7 +33,7 @@ record SortCall(LineOrder order, SortLimits limits, SortMemory memory) implement
   /// Inputs can be split only if their lines end with line feeds.
   @Override
   public Split split() {
-    return order.ends().value() == '\n' ? new Split.Lines() : new Split.WholeFile();
+    return order.ends().terminator() == '\n' ? new Split.Lines() : new Split.WholeFile();
   }
 
   @Override
@@ -49,7 +49,7 @@ record SortCall(LineOrder order, SortLimits limits, SortMemory memory) implement
         (entries, sampleBytes) -> {
           RunWriter writer = new RunWriter(output, context.buffer(), order, sampleBytes);
           int last = write(entries, writer);
-          return writer.finish(SortedPart.ALONE, entries.memory(), last);
+          return writer.finish(SortedPart.NO_GROUP, entries.memory(), last);
         });
   }
 
@@ -61,7 +61,7 @@ record SortCall(LineOrder order, SortLimits limits, SortMemory memory) implement
   /// Sorts a piece block by block, and returns the state of its task.
   Bytes sort(PieceInput input, TaskContext context, BlockWriter writer) throws IOException {
     long size = input.sizeBytes();
-    int minBytes = limits.leastBlockBytes(size);
+    int minBytes = limits.minBlockBytes(size);
     long preferredBytes = MEMORY_FACTOR * size + EXTRA_MEMORY_BYTES;
     List<SortedPart> runs = new ArrayList<>();
     try (SortMemory.Grant grant = memory.take(minBytes, preferredBytes, context)) {
@@ -69,7 +69,7 @@ record SortCall(LineOrder order, SortLimits limits, SortMemory memory) implement
       while (block.next()) {
         Entries entries = block.entries();
         new EntrySort(entries, order, context).sort();
-        context.add(RunNotes.LINES, entries.count());
+        context.addToCounter(RunNotes.LINES, entries.count());
         writer.write(entries, limits.sampleBytes(block.sizeBytes())).ifPresent(runs::add);
       }
     }
@@ -89,7 +89,7 @@ record SortCall(LineOrder order, SortLimits limits, SortMemory memory) implement
     for (int from = 0; from < entries.count(); from += BATCH_LINES) {
       int count = Math.min(entries.count() - from, BATCH_LINES);
       for (int i = 0; i < count; i++) {
-        endsFrom[i] = ends.skip(bytes, Math.max(0, entries.start(from + i)));
+        endsFrom[i] = ends.nextInEightBytes(bytes, Math.max(0, entries.start(from + i)));
       }
       for (int i = 0; i < count; i++) {
         int start = entries.start(from + i);

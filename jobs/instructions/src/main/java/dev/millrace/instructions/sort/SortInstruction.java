@@ -52,7 +52,7 @@ public final class SortInstruction implements Instruction, KeySorter {
   private final SortMemory memory;
 
   public SortInstruction() {
-    this(SortLimits.USUAL, SortMemory.ofThisProcess());
+    this(SortLimits.DEFAULT, SortMemory.ofThisProcess());
   }
 
   SortInstruction(SortLimits limits, SortMemory memory) {
@@ -70,7 +70,7 @@ public final class SortInstruction implements Instruction, KeySorter {
     SortArguments parsed = new SortArguments(options);
     LineOrder order = parsed.order();
     SortCall sort = new SortCall(order, limits, memory);
-    return switch (parsed.work()) {
+    return switch (parsed.mode()) {
       case SORT -> sort;
       case CHECK -> new CheckCall(order, limits, memory);
       case MERGE -> new MergeCall(sort);

@@ -10,21 +10,21 @@ import dev.millrace.base.Limits;
 /// @param longestLineBytes the maximum line length; longer lines are rejected
 /// @param stepBytes the minimum size of a read from a run
 /// @param mergeBytes the maximum memory that a merging task needs
-/// @param leastRangeBytes the minimum size of the key range that one task merges
-/// @param mostRangeBytes the maximum size of such a range, if the keys allow it
+/// @param minRangeBytes the minimum size of the key range that one task merges
+/// @param maxRangeBytes the maximum size of such a range, if the keys allow it
 /// @param sampleBytes the distance between two samples of a run
 record SortLimits(
     int longestLineBytes,
     int stepBytes,
     int mergeBytes,
-    long leastRangeBytes,
-    long mostRangeBytes,
+    long minRangeBytes,
+    long maxRangeBytes,
     long sampleBytes) {
   /// The limits that a node uses. The maximum line length is the same as for other instructions,
   /// and a read covers two frames of stored data. Ranges are small enough to give each slot several
   /// tasks, and large enough that finding their boundaries in every run takes little time. With
   /// these limits, at least 128 runs of typical lines are merged at once.
-  static final SortLimits USUAL =
+  static final SortLimits DEFAULT =
       new SortLimits(
           (int) (8 * ByteUnits.MIB),
           (int) (256 * ByteUnits.KIB),
@@ -47,7 +47,7 @@ record SortLimits(
         "two runs of the longest lines must fit: %d bytes for lines of %d",
         mergeBytes,
         longestLineBytes);
-    Check.that(leastRangeBytes <= mostRangeBytes, "ranges from %d bytes", leastRangeBytes);
+    Check.that(minRangeBytes <= maxRangeBytes, "ranges from %d bytes", minRangeBytes);
   }
 
   /// The minimum memory that a run needs during a merge: enough for a line, the previous line, and
@@ -57,7 +57,7 @@ record SortLimits(
   }
 
   /// The least memory for sorting a block of the longest lines, from an input of `inputBytes`.
-  int leastBlockBytes(long inputBytes) {
+  int minBlockBytes(long inputBytes) {
     int longest = (int) Math.min(longestLineBytes, inputBytes);
     return longest + 1 + 2 * Entries.BYTES + LineEnds.SPARE_BYTES;
   }
@@ -65,14 +65,14 @@ record SortLimits(
   /// Returns limits that allow smaller ranges, for ranges that a shell command reduces. A command
   /// may take a long time even on a small range.
   SortLimits forCommands() {
-    long least = Math.min(leastRangeBytes, Limits.FRAME_BYTES);
+    long minBytes = Math.min(minRangeBytes, Limits.FRAME_BYTES);
     return new SortLimits(
-        longestLineBytes, stepBytes, mergeBytes, least, mostRangeBytes, sampleBytes);
+        longestLineBytes, stepBytes, mergeBytes, minBytes, maxRangeBytes, sampleBytes);
   }
 
   /// Returns the size of each key range when `totalBytes` are merged.
   long rangeBytes(long totalBytes) {
-    return Math.clamp(totalBytes / PREFERRED_RANGES, leastRangeBytes, mostRangeBytes);
+    return Math.clamp(totalBytes / PREFERRED_RANGES, minRangeBytes, maxRangeBytes);
   }
 
   /// The distance between samples of a run.

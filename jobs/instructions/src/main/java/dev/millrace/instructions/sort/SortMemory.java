@@ -42,7 +42,8 @@ final class SortMemory {
 
   private static final SortMemory OF_THIS_PROCESS =
       new SortMemory(
-          Math.max(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, SortLimits.USUAL.mergeBytes()),
+          Math.max(
+              Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, SortLimits.DEFAULT.mergeBytes()),
           Slots.ofThisProcess().defaultCount());
 
   private final long totalBytes;
@@ -79,12 +80,12 @@ final class SortMemory {
 
   /// Takes memory for one task. Waits until there is enough; earlier requests come first.
   ///
-  /// @param leastBytes the memory that the task needs
+  /// @param minBytes the memory that the task needs
   /// @param usefulBytes the most that it can use
   /// @throws MillraceException CANCELLED when the task is cancelled while it waits
-  Grant take(int leastBytes, long usefulBytes, TaskContext context) {
-    Check.that(leastBytes <= totalBytes, "%d bytes of %d for one task", leastBytes, totalBytes);
-    int size = (int) Math.max(leastBytes, Math.min(usefulBytes, shareBytes));
+  Grant take(int minBytes, long usefulBytes, TaskContext context) {
+    Check.that(minBytes <= totalBytes, "%d bytes of %d for one task", minBytes, totalBytes);
+    int size = (int) Math.max(minBytes, Math.min(usefulBytes, shareBytes));
     Request request = new Request(size);
     request(request);
     boolean taken = false;
@@ -188,7 +189,7 @@ final class SortMemory {
   }
 
   /// The peak amount of memory that tasks have held at the same time.
-  long mostTakenBytes() {
+  long peakTakenBytes() {
     lock.lock();
     try {
       return mostTakenBytes;

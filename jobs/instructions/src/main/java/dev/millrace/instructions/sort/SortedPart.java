@@ -7,9 +7,9 @@ import java.util.List;
 /// stage can plan its merges without reading the lines. A line is identified by a [LinePrefix],
 /// which holds the first few 64-bit *words* of its encoded sort key. Immutable.
 ///
-/// @param group the merge that wrote this part as one of its key ranges, or [#ALONE]. Concatenating
-///   the parts of a group gives sorted output
-/// @param longestBytes the length of the longest line's text
+/// @param group the merge that wrote this part as one of its key ranges, or [#NO_GROUP].
+///   Concatenating the parts of a group gives sorted output
+/// @param longestLineBytes the length of the longest line's text
 /// @param samples sampled lines in order, beginning with the first line. A line is omitted if all
 ///   its retained words equal those of the previous sample
 /// @param last a prefix of the last line. It can be shorter after the final merge
@@ -18,12 +18,12 @@ import java.util.List;
 record SortedPart(
     int group,
     long sizeBytes,
-    int longestBytes,
+    int longestLineBytes,
     List<Sample> samples,
     LinePrefix last,
     long textBytes) {
   /// The `group` of a part that is a complete run by itself.
-  static final int ALONE = -1;
+  static final int NO_GROUP = -1;
 
   /// The maximum number of words kept for a sampled line, which covers 224 bytes of text. A line
   /// that agrees with the previous sample in all of these words does not become a sample.
@@ -45,8 +45,9 @@ record SortedPart(
     samples = List.copyOf(samples);
   }
 
-  SortedPart(int group, long sizeBytes, int longestBytes, List<Sample> samples, LinePrefix last) {
-    this(group, sizeBytes, longestBytes, samples, last, sizeBytes);
+  SortedPart(
+      int group, long sizeBytes, int longestLineBytes, List<Sample> samples, LinePrefix last) {
+    this(group, sizeBytes, longestLineBytes, samples, last, sizeBytes);
   }
 
   /// Whether offsets in the part equal offsets in the text that it represents.
@@ -60,6 +61,6 @@ record SortedPart(
   }
 
   SortedPart withSamples(List<Sample> others) {
-    return new SortedPart(group, sizeBytes, longestBytes, others, last, textBytes);
+    return new SortedPart(group, sizeBytes, longestLineBytes, others, last, textBytes);
   }
 }

@@ -15,7 +15,7 @@ record SortedRun(List<Place> parts) {
   /// @param offset the position of the part's first byte in the task's output
   record Place(int task, int number, long offset, SortedPart part) {
     /// Returns a copy that keeps only the first sample, to save memory.
-    Place withoutSamples() {
+    Place withFirstSampleOnly() {
       List<SortedPart.Sample> samples = part.samples();
       return new Place(
           task, number, offset, part.withSamples(samples.subList(0, Math.min(1, samples.size()))));
@@ -34,8 +34,8 @@ record SortedRun(List<Place> parts) {
     return parts.stream().mapToLong(place -> place.part().textBytes()).sum();
   }
 
-  int longestBytes() {
-    return parts.stream().mapToInt(place -> place.part().longestBytes()).max().orElse(0);
+  int longestLineBytes() {
+    return parts.stream().mapToInt(place -> place.part().longestLineBytes()).max().orElse(0);
   }
 
   /// Returns the runs that a stage wrote, in input order and without their samples. If one run ends
@@ -51,7 +51,7 @@ record SortedRun(List<Place> parts) {
         runs.add(new SortedRun(current));
         current.clear();
       }
-      current.add(place.withoutSamples());
+      current.add(place.withFirstSampleOnly());
     }
     if (!current.isEmpty()) {
       runs.add(new SortedRun(current));
@@ -60,7 +60,7 @@ record SortedRun(List<Place> parts) {
   }
 
   private static boolean follows(SortedPart before, SortedPart part, boolean unique) {
-    if (part.group() != SortedPart.ALONE && part.group() == before.group()) {
+    if (part.group() != SortedPart.NO_GROUP && part.group() == before.group()) {
       return true;
     }
     return before.last().isBefore(part.first())

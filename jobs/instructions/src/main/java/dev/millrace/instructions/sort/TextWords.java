@@ -33,27 +33,27 @@ final class TextWords {
   /// Encodes the next word of a text that has at least eight more bytes.
   ///
   /// @param eight the next eight bytes, in little-endian order
-  static long full(long eight) {
+  static long fullWord(long eight) {
     return (Long.reverseBytes(eight) & ~COUNT_MASK) | MORE_TEXT_FOLLOWS;
   }
 
   /// Encodes the last word of a text.
   ///
   /// @param count how many bytes of `eight` belong to the text, from 0 to 7
-  static long last(long eight, int count) {
+  static long lastWord(long eight, int count) {
     return (Long.reverseBytes(eight) & ~(-1L >>> (Byte.SIZE * count))) | count;
   }
 
   /// Encodes the word that starts at `from`, in a text that ends before `to`.
   ///
   /// @param fold whether lower case counts as upper case
-  static long at(byte[] bytes, int from, int to, boolean fold) {
+  static long wordAt(byte[] bytes, int from, int to, boolean fold) {
     long eight = (long) LineEnds.LONGS.get(bytes, from);
     if (fold) {
       eight = upperCase(eight);
     }
     int left = to - from;
-    return left > BYTES ? full(eight) : last(eight, left);
+    return left > BYTES ? fullWord(eight) : lastWord(eight, left);
   }
 
   /// Converts eight bytes at once. For b < 128, the top bit of `b + (128 - n)` is set when b >= n.

@@ -24,8 +24,8 @@ record UnitKey(LineEnds ends, KeyRange range, NumberKey number, boolean fold) im
 
   private int unit(byte[] bytes, int start) {
     int end = ends.next(bytes, start);
-    int at = range.from(bytes, start, end);
-    int to = range.to(bytes, start, end);
+    int at = range.keyStart(bytes, start, end);
+    int to = range.keyEnd(bytes, start, end);
     while (at < to && KeyRange.isBlank(bytes[at])) {
       at++;
     }

@@ -107,14 +107,14 @@ final class ByKeyCallTest {
   void repeatedLinesCountForTheSizeOfARange() throws IOException {
     List<String> lines =
         Stream.of("", "a", "b").flatMap(key -> Collections.nCopies(140_000, key).stream()).toList();
-    assertThat(ranges(lines, SortLimits.USUAL).stream().map(List::size))
+    assertThat(ranges(lines, SortLimits.DEFAULT).stream().map(List::size))
         .hasSizeGreaterThan(1)
         .allMatch(size -> size % 140_000 == 0);
   }
 
   @Test
   void withoutLinesTheReducerRunsOnce() throws IOException {
-    assertThat(ranges(List.of(), SortLimits.USUAL)).containsExactly(List.of());
+    assertThat(ranges(List.of(), SortLimits.DEFAULT)).containsExactly(List.of());
   }
 
   @Test

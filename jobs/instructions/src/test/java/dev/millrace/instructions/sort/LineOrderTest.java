@@ -92,16 +92,16 @@ final class LineOrderTest {
       String other = random.nextInt(5) == 0 ? one : one.substring(one.length() / 2) + line(random);
       byte[] memory = memory(one, other);
       int second = one.length() + 1;
-      assertThat(order.difference(memory, 0, second, LineOrder.FIRST))
+      assertThat(order.firstDifference(memory, 0, second, LineOrder.FIRST))
           .as("'%s' '%s'", one, other)
           .isEqualTo(byWords(order, memory, 0, second));
 
       int expected = compare(order, memory, 0, second);
       LinePrefix prefix = order.prefix(memory, second, 1 + random.nextInt(8));
       LinePrefix whole = order.prefix(memory, 0, 100);
-      assertThat(whole.isWhole()).isTrue();
+      assertThat(whole.isComplete()).isTrue();
       assertThat(order.isBefore(memory, 0, prefix)).isEqualTo(whole.isBefore(prefix));
-      if (prefix.isWhole()) {
+      if (prefix.isComplete()) {
         assertThat(Integer.signum(whole.compareTo(prefix))).isEqualTo(expected);
         assertThat(whole.isSameLine(prefix)).isEqualTo(expected == 0);
       }
@@ -151,7 +151,7 @@ final class LineOrderTest {
             default -> number(random);
           };
       byte[] memory = memory(one, other);
-      assertThat(order.difference(memory, 0, one.length() + 1, LineOrder.FIRST))
+      assertThat(order.firstDifference(memory, 0, one.length() + 1, LineOrder.FIRST))
           .as("%s %s", one, other)
           .isEqualTo(byWords(order, memory, 0, one.length() + 1));
       assertThat(compare(order, one, other))

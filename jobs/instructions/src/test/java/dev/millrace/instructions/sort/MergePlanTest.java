@@ -25,7 +25,7 @@ final class MergePlanTest {
   private static MergePlan plan(Ties ties) {
     LineOrder order =
         new LineOrder(LINE_FEEDS, List.of(new Directed(new LineKey(LINE_FEEDS), false)), ties);
-    SortLimits limits = SortLimits.USUAL;
+    SortLimits limits = SortLimits.DEFAULT;
     return new MergePlan(order, limits, new SortMemory(limits.mergeBytes(), 1));
   }
 
@@ -61,7 +61,7 @@ final class MergePlanTest {
   private static List<TaskResult> overlapping(int runs, int longest) {
     List<TaskResult> results = new ArrayList<>();
     for (int i = 0; i < runs; i++) {
-      results.add(result(i, run(SortedPart.ALONE, 0, 1_000_000, longest)));
+      results.add(result(i, run(SortedPart.NO_GROUP, 0, 1_000_000, longest)));
     }
     return results;
   }
@@ -71,7 +71,7 @@ final class MergePlanTest {
   }
 
   private static MergeStage stage(Ties ties, List<TaskResult> results) {
-    return plan(ties).after(0, results);
+    return plan(ties).nextStage(0, results);
   }
 
   private static List<Integer> runsOfGroups(MergeStage stage) {
@@ -98,8 +98,8 @@ final class MergePlanTest {
       results.add(
           result(
               i / 2,
-              run(SortedPart.ALONE, i, i, USUAL_LINE),
-              run(SortedPart.ALONE, i + 1, i + 2, USUAL_LINE)));
+              run(SortedPart.NO_GROUP, i, i, USUAL_LINE),
+              run(SortedPart.NO_GROUP, i + 1, i + 2, USUAL_LINE)));
     }
     assertThat(runsOfGroups(stage(Ties.SAME, results))).containsExactly(1);
     assertThat(runsOfGroups(stage(Ties.INPUT_ORDER, results))).containsExactly(1);
@@ -111,9 +111,9 @@ final class MergePlanTest {
   void linesThatAgreeInAllThatIsKnownOfThemDoNotFollowEachOther() {
     LinePrefix unknown = new LinePrefix(new long[] {5}, false);
     SortedPart before =
-        new SortedPart(SortedPart.ALONE, 9, 9, List.of(new Sample(0, prefix(1))), unknown);
+        new SortedPart(SortedPart.NO_GROUP, 9, 9, List.of(new Sample(0, prefix(1))), unknown);
     SortedPart after =
-        new SortedPart(SortedPart.ALONE, 9, 9, List.of(new Sample(0, unknown)), prefix(7));
+        new SortedPart(SortedPart.NO_GROUP, 9, 9, List.of(new Sample(0, unknown)), prefix(7));
     List<TaskResult> results = List.of(result(0, before, after));
     assertThat(runsOfGroups(stage(results))).containsExactly(2);
   }
@@ -146,15 +146,15 @@ final class MergePlanTest {
   @Test
   void aLongLineTakesItsRoomFromOthers() {
     List<TaskResult> results = overlapping(51, USUAL_LINE);
-    results.set(7, result(7, run(SortedPart.ALONE, 0, 1_000_000, 8 << 20)));
+    results.set(7, result(7, run(SortedPart.NO_GROUP, 0, 1_000_000, 8 << 20)));
     assertThat(runsOfGroups(stage(results))).containsExactly(51);
     for (int i = 8; i < 10; i++) {
-      results.set(i, result(i, run(SortedPart.ALONE, 0, 1_000_000, 8 << 20)));
+      results.set(i, result(i, run(SortedPart.NO_GROUP, 0, 1_000_000, 8 << 20)));
     }
     MergeStage stage = stage(results);
     assertThat(stage.groups().size()).isGreaterThan(1);
     for (MergeStage.Group group : stage.groups()) {
-      assertThat(needed(group)).isLessThanOrEqualTo(SortLimits.USUAL.mergeBytes());
+      assertThat(needed(group)).isLessThanOrEqualTo(SortLimits.DEFAULT.mergeBytes());
     }
   }
 
@@ -166,7 +166,7 @@ final class MergePlanTest {
   private static int needed(MergeStage.Group group) {
     int bytes = LineEnds.SPARE_BYTES;
     for (SortedRun run : group.runs()) {
-      bytes += SortLimits.USUAL.runBytes(run.longestBytes());
+      bytes += SortLimits.DEFAULT.runBytes(run.longestLineBytes());
     }
     return bytes;
   }

@@ -51,7 +51,7 @@ final class PartCodecTest {
       List<SortedPart> decoded = PartCodec.decode(PartCodec.encode(parts));
       assertThat(decoded).isEqualTo(parts);
       for (int i = 0; i < parts.size(); i++) {
-        assertThat(decoded.get(i).last().isWhole()).isEqualTo(parts.get(i).last().isWhole());
+        assertThat(decoded.get(i).last().isComplete()).isEqualTo(parts.get(i).last().isComplete());
       }
     }
   }

@@ -64,7 +64,7 @@ final class RunSearchTest {
       last = (line + "\n12345678").getBytes(US_ASCII);
       writer.line(last, 0, line.length() + 1);
     }
-    SortedPart part = writer.finish(SortedPart.ALONE, last, 0).orElseThrow();
+    SortedPart part = writer.finish(SortedPart.NO_GROUP, last, 0).orElseThrow();
     return new SortedRun.Place(0, 1, before.length(), part);
   }
 
@@ -102,11 +102,12 @@ final class RunSearchTest {
       RunSearch search = search(new Written(written.toByteArray()), 1_000, window);
       long from = edge(lines, low);
       long to = edge(lines, high);
-      assertThat(search.edge(place, low)).isEqualTo(from);
+      assertThat(search.lowerBound(place, low)).isEqualTo(from);
       List<Slice> expected =
           from < to ? List.of(new Slice(0, place.offset() + from, place.offset() + to)) : List.of();
       SortedRun run = new SortedRun(List.of(place));
-      assertThat(search.range(run, Optional.of(low), Optional.of(high))).isEqualTo(expected);
+      assertThat(search.slicesInRange(run, Optional.of(low), Optional.of(high)))
+          .isEqualTo(expected);
     }
   }
 
@@ -128,15 +129,15 @@ final class RunSearchTest {
       lines.add("line " + (1_000_000 + i));
     }
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    SortedRun.Place place = place(lines, "", out, SortLimits.USUAL.sampleBytes());
+    SortedRun.Place place = place(lines, "", out, SortLimits.DEFAULT.sampleBytes());
     Written written = new Written(out.toByteArray());
     RunSearch search = search(written, 3 * Limits.FRAME_BYTES, Limits.FRAME_BYTES);
-    assertThat(search.edge(place, prefix("line 1234567", 9))).isEqualTo(234_567 * 13);
+    assertThat(search.lowerBound(place, prefix("line 1234567", 9))).isEqualTo(234_567 * 13);
     assertThat(written.read).isLessThanOrEqualTo(4 * Limits.FRAME_BYTES);
     // Nothing is read if the samples give the answer.
     written.read = 0;
-    assertThat(search.edge(place, prefix("a", 9))).isZero();
-    assertThat(search.edge(place, prefix("z", 9))).isEqualTo(400_000 * 13);
+    assertThat(search.lowerBound(place, prefix("a", 9))).isZero();
+    assertThat(search.lowerBound(place, prefix("z", 9))).isEqualTo(400_000 * 13);
     assertThat(written.read).isZero();
   }
 }

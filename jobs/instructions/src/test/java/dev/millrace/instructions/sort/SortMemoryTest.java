@@ -48,7 +48,7 @@ final class SortMemoryTest {
     assertThat(take(1, 10).bytes()).hasSize(10);
     assertThat(take(1, 10_000).bytes()).hasSize(250);
     assertThat(take(400, 10_000).bytes()).hasSize(400);
-    assertThat(memory.mostTakenBytes()).isEqualTo(660);
+    assertThat(memory.peakTakenBytes()).isEqualTo(660);
   }
 
   @Test
@@ -76,7 +76,7 @@ final class SortMemoryTest {
     assertThat(next).isNotDone();
     all.close();
     assertThat(next.get().bytes()).hasSize(600);
-    assertThat(memory.mostTakenBytes()).isEqualTo(1_000);
+    assertThat(memory.peakTakenBytes()).isEqualTo(1_000);
   }
 
   /// A check waits as long as other tasks have the slot, and they may need the memory.
@@ -99,7 +99,7 @@ final class SortMemoryTest {
     assertThat(next.get().bytes()).hasSize(600);
     rest.close();
     assertThat(last.get().bytes()).hasSize(1);
-    assertThat(memory.mostTakenBytes()).isEqualTo(1_000);
+    assertThat(memory.peakTakenBytes()).isEqualTo(1_000);
   }
 
   @Test
@@ -118,7 +118,7 @@ final class SortMemoryTest {
     other.close();
     first.get().close();
     assertThat(second.get().bytes()).hasSize(1);
-    assertThat(memory.mostTakenBytes()).isEqualTo(1_000);
+    assertThat(memory.peakTakenBytes()).isEqualTo(1_000);
   }
 
   @Test

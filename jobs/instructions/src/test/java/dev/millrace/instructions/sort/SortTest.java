@@ -137,9 +137,9 @@ final class SortTest {
       @Override
       public Combine combine() {
         return new Combine.Stages((stage, results) -> {
-          Stage next = plan.after(stage, results);
+          Stage next = plan.nextStage(stage, results);
           mostStages = Math.max(mostStages, stage + 1);
-          return stage % 2 == 0 ? next : plan.after(stage, results);
+          return stage % 2 == 0 ? next : plan.nextStage(stage, results);
         });
       }
 
@@ -302,7 +302,7 @@ final class SortTest {
 
   @Test
   void sortsLinesLongerThanAPiece() throws Exception {
-    byte[] input = new byte[SortLimits.USUAL.longestLineBytes()];
+    byte[] input = new byte[SortLimits.DEFAULT.longestLineBytes()];
     Arrays.fill(input, (byte) 'x');
     input[10] = '\n';
     input[2_000_000] = 'a';
@@ -345,10 +345,10 @@ final class SortTest {
             List.of("-u"),
             List.of("-s", "-k2,2"),
             List.of("-r", "-k2n,3", "-k1f"))) {
-      SortMemory memory = new SortMemory(SortLimits.USUAL.mergeBytes(), 64);
-      SortInstruction sort = new SortInstruction(SortLimits.USUAL, memory);
+      SortMemory memory = new SortMemory(SortLimits.DEFAULT.mergeBytes(), 64);
+      SortInstruction sort = new SortInstruction(SortLimits.DEFAULT, memory);
       assertAsSort(sort, options, List.of(words, numbers, few), List.of(1_700_000L, 2_500_000L));
-      assertThat(memory.mostTakenBytes()).isLessThanOrEqualTo(SortLimits.USUAL.mergeBytes());
+      assertThat(memory.peakTakenBytes()).isLessThanOrEqualTo(SortLimits.DEFAULT.mergeBytes());
     }
   }
 

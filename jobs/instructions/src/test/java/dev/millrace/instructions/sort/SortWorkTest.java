@@ -111,8 +111,8 @@ final class SortWorkTest {
 
   @Test
   void checkTakesOneInput() {
-    assertThat(new SortInstruction().parse(List.of("-c")).mostInputs()).isEqualTo(1);
-    assertThat(new SortInstruction().parse(List.of("-m")).mostInputs()).isGreaterThan(1);
+    assertThat(new SortInstruction().parse(List.of("-c")).maxInputs()).isEqualTo(1);
+    assertThat(new SortInstruction().parse(List.of("-m")).maxInputs()).isGreaterThan(1);
   }
 
   @Test

@@ -24,7 +24,7 @@ final class SplittersTest {
       }
     }
     LinePrefix last = prefix(lines[lines.length - 1]);
-    SortedPart part = new SortedPart(SortedPart.ALONE, lines.length, 1, samples, last);
+    SortedPart part = new SortedPart(SortedPart.NO_GROUP, lines.length, 1, samples, last);
     return new SortedRun(List.of(new SortedRun.Place(0, 0, 0, part)));
   }
 

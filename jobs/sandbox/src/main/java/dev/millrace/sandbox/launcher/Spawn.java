@@ -46,7 +46,7 @@ final class Spawn {
   private static final int F_SETFD = 2;
   private static final int FD_CLOEXEC = 1;
   private static final int STREAMS = 3;
-  private static final long EXIT_NANOS = 20_000;
+  private static final long EXIT_POLL_NANOS = 20_000;
   private static final int POSIX_SPAWN_SETSIGMASK = 0x08;
   private static final int POSIX_SPAWN_SETSID = 0x80;
 
@@ -71,12 +71,12 @@ final class Spawn {
             Native.check(
                 "opening " + pipe, Native.open(pipe, streams.isEmpty() ? O_RDONLY : O_WRONLY)));
       }
-      hideOwnDescriptors();
+      markDescriptorsCloseOnExec();
       FutureTask<Integer> spawned = new FutureTask<>(this::restrictAndSpawn);
       Thread.ofPlatform().name("spawn").start(spawned).join();
       while (Files.exists(Path.of("/proc/self/task", Integer.toString(threadId)))) {
         // house: waits for the exit of a thread
-        LockSupport.parkNanos(EXIT_NANOS);
+        LockSupport.parkNanos(EXIT_POLL_NANOS);
       }
       return spawned.get();
     } catch (ExecutionException e) {
@@ -88,7 +88,7 @@ final class Spawn {
     }
   }
 
-  private static void hideOwnDescriptors() throws IOException {
+  private static void markDescriptorsCloseOnExec() throws IOException {
     try (DirectoryStream<Path> open = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
       for (Path entry : open) {
         int descriptor = Integer.parseInt(String.valueOf(entry.getFileName()));
@@ -131,9 +131,9 @@ final class Spawn {
   }
 
   private int spawn(Arena arena) throws IOException {
-    long[] words = new long[launch.command().size() + 1];
+    long[] argv = new long[launch.command().size() + 1];
     for (int i = 0; i < launch.command().size(); i++) {
-      words[i] = arena.allocateFrom(launch.command().get(i)).address();
+      argv[i] = arena.allocateFrom(launch.command().get(i)).address();
     }
     long attributes = arena.allocate(JAVA_LONG, STRUCTURE_WORDS).address();
     posix("posix_spawnattr_init", attributes);
@@ -149,10 +149,10 @@ final class Spawn {
       posix(
           "posix_spawn",
           id.address(),
-          words[0],
+          argv[0],
           actions,
           attributes,
-          arena.allocateFrom(JAVA_LONG, words).address(),
+          arena.allocateFrom(JAVA_LONG, argv).address(),
           noVariables);
       return id.get(JAVA_INT, 0);
     } finally {

@@ -24,7 +24,7 @@ enum CellType {
     if (numeric() && other.numeric()) {
       return DOUBLE;
     }
-    return dated() && other.dated() && this != TIMESTAMPTZ && other != TIMESTAMPTZ
+    return hasDate() && other.hasDate() && this != TIMESTAMPTZ && other != TIMESTAMPTZ
         ? TIMESTAMP
         : VARCHAR;
   }
@@ -33,7 +33,7 @@ enum CellType {
     return this == BIGINT || this == DOUBLE;
   }
 
-  boolean dated() {
+  boolean hasDate() {
     return this == DATE || this == TIMESTAMP || this == TIMESTAMPTZ;
   }
 

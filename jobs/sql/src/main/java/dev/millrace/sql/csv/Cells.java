@@ -62,7 +62,7 @@ final class Cells {
 
   /// Converts a cell to a number in DuckDB's syntax, or returns null if it is not a number. Digits
   /// with a leading zero are treated as a code, not as a number.
-  static @Nullable String number(String cell, char decimalMark) {
+  static @Nullable String normalizeNumber(String cell, char decimalMark) {
     if (isPlainNumber(cell, decimalMark)) {
       return cell.replace(decimalMark, '.');
     }
@@ -102,8 +102,8 @@ final class Cells {
     return digits == 1 || (digits > 1 && cell.charAt(first) != '0');
   }
 
-  /// Returns the type of a value from [#number]. A number that no numeric type can hold remains
-  /// text.
+  /// Returns the type of a value from [#normalizeNumber]. A number that no numeric type can hold
+  /// remains text.
   static CellType typeOfNumber(@Nullable String number) {
     if (number == null || number.length() > MAX_CHARS) {
       return CellType.VARCHAR;
@@ -142,7 +142,7 @@ final class Cells {
     return TIME.matcher(cell).matches();
   }
 
-  static String time(String cell) {
+  static String normalizeTime(String cell) {
     return LocalTime.ofNanoOfDay(DateText.timeOfDay(cell) * 1000).toString();
   }
 
@@ -153,7 +153,7 @@ final class Cells {
   /// A fast path that recognizes the most common date formats. Returns UNKNOWN for all other cells.
   static CellType typeOfCommonDate(String cell) {
     boolean day = cell.length() == "2027-03-15".length();
-    if (DateText.iso(day ? cell + "T00:00:00" : cell) == DateText.NONE) {
+    if (DateText.parseIso(day ? cell + "T00:00:00" : cell) == DateText.NONE) {
       return CellType.UNKNOWN;
     }
     return day ? CellType.DATE : cell.endsWith("Z") ? CellType.TIMESTAMPTZ : CellType.TIMESTAMP;
@@ -161,15 +161,16 @@ final class Cells {
 
   /// Converts a date to DuckDB's syntax, or returns null if it is not valid in the given field
   /// order.
-  static @Nullable String date(String cell, TimeFormat order) {
+  static @Nullable String normalizeDate(String cell, TimeFormat order) {
     if (typeOfCommonDate(cell) != CellType.UNKNOWN) {
       return cell;
     }
     DateText date = DateText.parse(cell);
-    if (date == null || date.in(order) == DateText.NONE) {
+    if (date == null || date.epochMicrosIn(order) == DateText.NONE) {
       return null;
     }
-    LocalDateTime local = LocalDate.EPOCH.atStartOfDay().plus(date.in(order), ChronoUnit.MICROS);
+    LocalDateTime local =
+        LocalDate.EPOCH.atStartOfDay().plus(date.epochMicrosIn(order), ChronoUnit.MICROS);
     return date.timed()
         ? DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(local)
             + date.offset().map(ZoneOffset::getId).orElse("")

@@ -8,24 +8,24 @@ import org.jspecify.annotations.Nullable;
 
 /// Describes how the values of one column are written in one CSV file.
 ///
-/// @param mark the decimal mark
+/// @param decimalMark the decimal mark
 /// @param order the order of day, month and year in dates
-/// @param plain whether DuckDB can read the cells without conversion, in a [DirectScan]
-/// @param filled whether the column has no empty cells
+/// @param directlyReadable whether DuckDB can read the cells without conversion, in a [DirectScan]
+/// @param hasNoEmptyCells whether the column has no empty cells
 /// @param trimmed whether spaces and single quotes around text values are removed
 /// @param longIntegers whether converting to DOUBLE would change some of the column's integers
-/// @param doubt if the cells are ambiguous, the error message for a query that uses the column
+/// @param question if the cells are ambiguous, the error message for a query that uses the column
 /// @param notes remarks for the user about how the column is read. Identical notes from several
 ///   columns are merged
 record ColumnFormat(
     CellType type,
-    char mark,
+    char decimalMark,
     TimeFormat order,
-    boolean plain,
-    boolean filled,
+    boolean directlyReadable,
+    boolean hasNoEmptyCells,
     boolean trimmed,
     boolean longIntegers,
-    Optional<String> doubt,
+    Optional<String> question,
     List<String> notes) {
   /// Converts a cell to DuckDB's syntax for a column of type `target`, or returns null if that is
   /// not possible.
@@ -35,9 +35,9 @@ record ColumnFormat(
     return switch (target) {
       case UNKNOWN, VARCHAR -> trimmed ? cell : written;
       case BOOLEAN -> missing ? "" : cell;
-      case BIGINT, DOUBLE -> missing ? "" : Cells.number(cell, mark);
-      case TIME -> missing ? "" : Cells.time(cell);
-      case DATE, TIMESTAMP, TIMESTAMPTZ -> missing ? "" : Cells.date(cell, order);
+      case BIGINT, DOUBLE -> missing ? "" : Cells.normalizeNumber(cell, decimalMark);
+      case TIME -> missing ? "" : Cells.normalizeTime(cell);
+      case DATE, TIMESTAMP, TIMESTAMPTZ -> missing ? "" : Cells.normalizeDate(cell, order);
     };
   }
 }

@@ -36,8 +36,8 @@ final class ColumnSurvey {
   /// The type inferred so far. All numbers count as BIGINT until the decimal mark is decided.
   private CellType type = CellType.UNKNOWN;
 
-  private long values;
-  private long texts;
+  private long typedCellCount;
+  private long textCellCount;
   private long firstTextLine;
   private String nullMarker = "";
   private boolean hasNoEmptyCells = true;
@@ -48,7 +48,7 @@ final class ColumnSurvey {
   private boolean numbersAsTexts;
   private boolean formulas;
   private boolean singleQuotes;
-  private long paddedLine;
+  private long firstPaddedLine;
   private boolean allPadded = true;
 
   /// The common length of all cells as written; 0 before the first cell, and -1 if the lengths
@@ -65,7 +65,7 @@ final class ColumnSurvey {
     String cell = Rows.trim(written);
     if (!written.isEmpty()) {
       boolean padded = cell.length() < written.length();
-      paddedLine = padded && paddedLine == 0 ? line : paddedLine;
+      firstPaddedLine = padded && firstPaddedLine == 0 ? line : firstPaddedLine;
       allPadded &= padded;
       singleQuotes |= padded && written.strip().startsWith("'");
       width = width == 0 || width == written.length() ? written.length() : -1;
@@ -74,13 +74,13 @@ final class ColumnSurvey {
       hasNoEmptyCells = false;
     } else if (Cells.isMissing(cell)) {
       nullMarker = cell;
-    } else if (texts < ENOUGH_TEXTS) {
+    } else if (textCellCount < ENOUGH_TEXTS) {
       CellType found = typeOf(line, cell);
       type = type.commonType(found);
       formulas |= file.isWorkbook() && cell.matches("(?s)=.*[A-Z]\\$?[\\d(].*");
       if (found != CellType.VARCHAR) {
-        values++;
-      } else if (texts++ == 0) {
+        typedCellCount++;
+      } else if (textCellCount++ == 0) {
         firstTextLine = line;
         withUnit = WITH_UNIT.matcher(cell).matches();
       }
@@ -122,12 +122,12 @@ final class ColumnSurvey {
   /// Whether the column consists of numbers or dates, except for a single text cell in the given
   /// line.
   boolean hasOnlyTextIn(long line) {
-    return values > 0 && texts == 1 && firstTextLine == line;
+    return typedCellCount > 0 && textCellCount == 1 && firstTextLine == line;
   }
 
   /// Returns the decimal mark, if this column's own cells determine it unambiguously.
-  Optional<Character> provenMark() {
-    return type.numeric() ? numbers.provenMark() : Optional.empty();
+  Optional<Character> provenDecimalMark() {
+    return type.numeric() ? numbers.provenDecimalMark() : Optional.empty();
   }
 
   /// Whether every cell could be a list of the options ticked on a form, such as `2` or `1,3`,
@@ -137,7 +137,7 @@ final class ColumnSurvey {
   }
 
   /// Whether the column's decimal mark has to be inferred from other cells of the table.
-  boolean dependsOnOthers() {
+  boolean hasUnclearDecimalMark() {
     return type.numeric() && numbers.isUnclear();
   }
 
@@ -148,14 +148,14 @@ final class ColumnSurvey {
     if (type.numeric()) {
       return numberFormat(others);
     }
-    if (type.dated()) {
+    if (type.hasDate()) {
       return dateFormat();
     }
     List<String> notes = new ArrayList<>();
-    if (type == CellType.VARCHAR && (values >= texts || withUnit)) {
+    if (type == CellType.VARCHAR && (typedCellCount >= textCellCount || withUnit)) {
       notes.add(
           "read as text, because "
-              + (texts > 0 ? "of line " + firstTextLine : "its values have several types"));
+              + (textCellCount > 0 ? "of line " + firstTextLine : "its values have several types"));
     }
     if (formulas) {
       notes.add(
@@ -259,16 +259,16 @@ final class ColumnSurvey {
       char mark,
       TimeFormat dateOrder,
       boolean needsNoConversion,
-      List<String> ofType) {
-    List<String> notes = new ArrayList<>(ofType);
+      List<String> typeNotes) {
+    List<String> notes = new ArrayList<>(typeNotes);
     boolean text = found == CellType.VARCHAR;
-    boolean trimmed = paddedLine > 0 && (!text || allPadded || width > 0);
+    boolean trimmed = firstPaddedLine > 0 && (!text || allPadded || width > 0);
     if (trimmed && (text || singleQuotes)) {
       notes.add("spaces and single quotes around the cells are removed");
-    } else if (text && paddedLine > 0) {
+    } else if (text && firstPaddedLine > 0) {
       notes.add(
           "spaces or quotes around some cells stay, as in line %s: trim() removes spaces"
-              .formatted(paddedLine));
+              .formatted(firstPaddedLine));
     }
     if (!text && !nullMarker.isEmpty()) {
       notes.add("'" + nullMarker + "' is read as NULL");

@@ -11,7 +11,7 @@ public final class Compression {
   private Compression() {}
 
   /// Returns the value of DuckDB's `compression` option for a file.
-  static String of(Source file) {
+  static String duckDbOption(Source file) {
     return TableFile.isGzip(file) ? "gzip" : TableFile.isZstd(file) ? "zstd" : "none";
   }
 
@@ -19,7 +19,7 @@ public final class Compression {
   /// complete.
   ///
   /// @throws UnreadableTableException if the file is damaged
-  public static void requireWhole(Source file, Engine engine) {
+  public static void requireComplete(Source file, Engine engine) {
     if (!TableFile.isZstd(file)) {
       return;
     }

@@ -51,7 +51,7 @@ final class CsvFile {
   private final Opening opening;
   private final String separator;
   private final CsvHeader header;
-  private final boolean beginsWithWholeRow;
+  private final boolean firstRowIsOneLine;
   private int longestRowChars;
 
   private interface Opening {
@@ -86,7 +86,7 @@ final class CsvFile {
             .filter(this::skipsUnits)
             .map(units -> new CsvHeader(names.written(), names.names(), units.number()))
             .orElse(names);
-    beginsWithWholeRow = head.getFirst().number() == 1 && lines(head.getFirst()) == 1;
+    firstRowIsOneLine = head.getFirst().number() == 1 && lines(head.getFirst()) == 1;
     if (header.written().isEmpty()) {
       notes.add("it has no header");
     } else if (head.getFirst().number() < names.lastLine()) {
@@ -249,7 +249,7 @@ final class CsvFile {
   /// Whether the first row occupies exactly the first line. DuckDB detects the line ending there,
   /// and finds no rows if a cell in that row contains a different kind of line break.
   boolean beginsWithWholeRow() {
-    return beginsWithWholeRow;
+    return firstRowIsOneLine;
   }
 
   /// Remarks for the user about how the file was read. No note quotes the contents of a row.

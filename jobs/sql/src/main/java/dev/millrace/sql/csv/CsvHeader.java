@@ -32,7 +32,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     Optional<String> answer = file.answer(Answers.Question.HEADER);
     if (answer.isPresent()) {
       return answer.get().equals("none")
-          ? none(file, rows)
+          ? withoutHeader(file, rows)
           : fromRow(
               file,
               rows.stream()
@@ -65,7 +65,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
       return fromRow(file, first, rows);
     }
     if (head.beginsWithData()) {
-      return none(file, rows);
+      return withoutHeader(file, rows);
     }
     throw file.ambiguityError(
         "line " + first.number() + " may be the header or a row of data",
@@ -96,7 +96,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
   /// numbers or dates, and isn't repeated later as a header might be. The first column is ignored,
   /// because it may be an unnamed index.
   private static boolean hasGapAboveValues(Rows.Line row, List<Rows.Line> rows) {
-    List<List<String>> data = after(row, rows).toList();
+    List<List<String>> data = rowsBelow(row, rows).toList();
     return !data.contains(row.cells())
         && IntStream.range(1, row.cells().size())
             .anyMatch(i -> Cells.isMissing(row.cells().get(i)) && hasOnlyValues(data, i));
@@ -119,7 +119,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
 
   /// Whether a row has a word above a column of numbers or dates.
   private static boolean hasWordAboveValues(Rows.Line header, List<Rows.Line> rows) {
-    List<List<String>> data = after(header, rows).toList();
+    List<List<String>> data = rowsBelow(header, rows).toList();
     return IntStream.range(0, header.cells().size())
         .filter(i ->
             !Cells.isMissing(header.cells().get(i))
@@ -146,8 +146,8 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
   private static boolean lacksOneName(CsvFile file, Rows.Line header, List<Rows.Line> rows) {
     int width = header.cells().size() + 1;
     return !file.isWorkbook()
-        && after(header, rows).allMatch(cells -> cells.size() == width)
-        && after(header, rows).anyMatch(cells -> filledWidth(cells) == width);
+        && rowsBelow(header, rows).allMatch(cells -> cells.size() == width)
+        && rowsBelow(header, rows).anyMatch(cells -> filledWidth(cells) == width);
   }
 
   /// Decides whether the name missing from a header is the first one, as in tables that R writes
@@ -160,16 +160,18 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     boolean quoted =
         header.text().startsWith("\"")
             && data.stream().allMatch(row -> row.text().startsWith("\""));
-    boolean matrix =
+    boolean labelsBesideValues =
         data.stream().noneMatch(row -> isValue(row.cells().getFirst()))
             && IntStream.rangeClosed(1, header.cells().size())
-                .allMatch(i -> hasOnlyValues(after(header, rows).toList(), i));
-    boolean counted =
+                .allMatch(i -> hasOnlyValues(rowsBelow(header, rows).toList(), i));
+    boolean numberedFromOne =
         IntStream.range(0, data.size())
             .allMatch(i -> data.get(i).cells().getFirst().equals(Integer.toString(i + 1)));
     boolean proven =
         distinct
-            && (file.separator().equals(",") ? quoted && counted : matrix || (quoted && counted));
+            && (file.separator().equals(",")
+                ? quoted && numberedFromOne
+                : labelsBesideValues || (quoted && numberedFromOne));
     Optional<String> answer = file.answer(Answers.Question.ROW_NAMES);
     if (answer.isEmpty() && !proven) {
       throw file.ambiguityError(
@@ -180,7 +182,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     return answer.map("yes"::equals).orElse(true);
   }
 
-  private static Stream<List<String>> after(Rows.Line header, List<Rows.Line> rows) {
+  private static Stream<List<String>> rowsBelow(Rows.Line header, List<Rows.Line> rows) {
     return rows.stream().filter(row -> row.number() > header.number()).map(Rows.Line::cells);
   }
 
@@ -188,7 +190,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
   /// content.
   private static CsvHeader fromRow(CsvFile file, Rows.Line header, List<Rows.Line> rows) {
     List<String> cells = new ArrayList<>(header.cells());
-    int used = after(header, rows).mapToInt(TableStart::filledWidth).max().orElse(1);
+    int used = rowsBelow(header, rows).mapToInt(TableStart::filledWidth).max().orElse(1);
     if (lacksOneName(file, header, rows)) {
       boolean rowNames = hasRowNames(file, header, rows);
       cells.add(rowNames ? 0 : cells.size(), "");
@@ -201,18 +203,18 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     }
     return new CsvHeader(
         cells,
-        distinct(
+        uniqueNames(
             file,
             cells.subList(0, Math.clamp(used, Math.max(1, filledWidth(cells)), cells.size()))),
         header.number());
   }
 
-  private static CsvHeader none(CsvFile file, List<Rows.Line> rows) {
+  private static CsvHeader withoutHeader(CsvFile file, List<Rows.Line> rows) {
     return new CsvHeader(
-        List.of(), distinct(file, Collections.nCopies(rows.getFirst().cells().size(), "")), 0);
+        List.of(), uniqueNames(file, Collections.nCopies(rows.getFirst().cells().size(), "")), 0);
   }
 
-  private static List<String> distinct(CsvFile file, List<String> cells) {
+  private static List<String> uniqueNames(CsvFile file, List<String> cells) {
     if (cells.size() > MAX_COLUMNS) {
       throw new UnreadableTableException(
           file.name(), "it has more than 4,096 columns", "remove those that are not needed");

@@ -71,8 +71,8 @@ public final class CsvTable {
 
   /// Returns a SQL condition that is true if the expression `text` is empty or a missing-value
   /// marker such as `NA`.
-  public static String isMissing(String text) {
-    return DirectScan.isAmong(
+  public static String missingValueCondition(String text) {
+    return DirectScan.listContains(
         "trim(" + text + ")", Stream.concat(Cells.NULL_MARKERS.stream(), Stream.of("")).toList());
   }
 
@@ -105,13 +105,13 @@ public final class CsvTable {
     FileSurvey survey =
         FileSurvey.of(
             file, sampling && isLarge(source) ? SAMPLE_ROWS : Long.MAX_VALUE, engine::ping);
-    if (survey.whole()) {
+    if (survey.scannedAllRows()) {
       return survey;
     }
     if (!DirectScan.isApplicable(survey)) {
       return survey(source, false);
     }
-    Compression.requireWhole(source, engine);
+    Compression.requireComplete(source, engine);
     return survey;
   }
 
@@ -125,7 +125,7 @@ public final class CsvTable {
           .forEach((at, mark) -> {
             for (String separator : List.of(survey.file().separator(), "")) {
               proven
-                  .computeIfAbsent(List.of(survey.key(at), separator), _ -> new HashSet<>())
+                  .computeIfAbsent(List.of(survey.columnKey(at), separator), _ -> new HashSet<>())
                   .add(mark);
             }
           });
@@ -138,7 +138,8 @@ public final class CsvTable {
               .resolvedAgainst(
                   (key, separator) -> proven.getOrDefault(List.of(key, separator), Set.of()));
       boolean needsFullSurvey =
-          !survey.whole() && !survey.columns().stream().allMatch(ColumnFormat::plain);
+          !survey.scannedAllRows()
+              && !survey.columns().stream().allMatch(ColumnFormat::directlyReadable);
       files.set(i, needsFullSurvey ? survey(survey.file().source(), false) : survey);
       again |= needsFullSurvey;
     }
@@ -150,8 +151,8 @@ public final class CsvTable {
   /// Converts the files that DuckDB can't scan directly into one scratch file, and returns a query
   /// for all rows of the table. Call this once, after adding the last file.
   ///
-  /// @param pathColumn the name of an extra column that holds the [StoredName#path] of each row's
-  ///   file
+  /// @param pathColumn the name of an extra column that holds the [StoredName#enginePath] of each
+  ///   row's file
   public String select(String scratchFile, Optional<String> pathColumn, TypeConflict.Choice choice)
       throws IOException {
     resolveDecimalMarks();
@@ -161,27 +162,28 @@ public final class CsvTable {
         ColumnFormat format = survey.columns().get(i);
         if (format.type() != CellType.UNKNOWN) {
           formats
-              .computeIfAbsent(survey.key(i), _ -> new LinkedHashMap<>())
+              .computeIfAbsent(survey.columnKey(i), _ -> new LinkedHashMap<>())
               .put(survey.file().name(), format);
         }
         columns.merge(
-            survey.key(i),
+            survey.columnKey(i),
             new TableColumn(
-                survey.file().header().names().get(i), format.type(), 1, false, format.doubt()),
+                survey.file().header().names().get(i), format.type(), 1, false, format.question()),
             TableColumn::mergedWith);
       }
     }
     columns.replaceAll(
-        (key, column) -> column.settled(formats.getOrDefault(key, Map.of()), choice));
+        (key, column) -> column.withConflictChoice(formats.getOrDefault(key, Map.of()), choice));
     List<TableColumn> all = List.copyOf(columns.values());
     var union = new StringJoiner(" UNION ALL ");
-    if (files.stream().anyMatch(FileSurvey::whole)) {
+    if (files.stream().anyMatch(FileSurvey::scannedAllRows)) {
       engine.write(scratchFile, out -> convert(all, pathColumn.isPresent(), out));
       boolean longRows =
           files.stream().anyMatch(it -> it.file().longestRowChars() > LONG_ROW_CHARS);
       String types =
-          DirectScan.declaration(
-              Stream.concat(all.stream().map(TableColumn::sentAs), Stream.of(CellType.VARCHAR))
+          DirectScan.columnsArgument(
+              Stream.concat(
+                      all.stream().map(TableColumn::transferType), Stream.of(CellType.VARCHAR))
                   .toList());
       union.add(
           "FROM read_csv('%s', %s, header = true, delim = ',', columns = %s%s)"
@@ -195,7 +197,7 @@ public final class CsvTable {
     }
     Map<DirectScan.Form, List<String>> scans = new LinkedHashMap<>();
     files.stream()
-        .filter(survey -> !survey.whole())
+        .filter(survey -> !survey.scannedAllRows())
         .forEach(survey ->
             scans
                 .computeIfAbsent(DirectScan.form(survey, all), _ -> new ArrayList<>())
@@ -215,7 +217,7 @@ public final class CsvTable {
   /// The lower-case names of the ambiguous columns, which raise a question when a query reads them.
   public Set<String> ambiguousColumns() {
     return columns.values().stream()
-        .filter(column -> column.doubt().isPresent())
+        .filter(column -> column.question().isPresent())
         .map(column -> column.name().toLowerCase(Locale.ROOT))
         .collect(toSet());
   }
@@ -224,10 +226,10 @@ public final class CsvTable {
   /// query uses it.
   private static String selectItem(String cell, TableColumn column) {
     return column
-            .doubt()
-            .map(doubt ->
+            .question()
+            .map(question ->
                 "(CASE WHEN %s IS NOT NULL THEN %s END)::%s"
-                    .formatted(cell, SqlQuotes.raiseQuestion(doubt), column.type().sql()))
+                    .formatted(cell, SqlQuotes.raiseQuestion(question), column.type().sql()))
             .orElse(cell)
         + " AS "
         + SqlQuotes.identifier(column.name());
@@ -241,7 +243,7 @@ public final class CsvTable {
             .build(new ZstdOutputStreamNoFinalizer(out, 1), UTF_8)) {
       writer.writeRecord(Collections.nCopies(all.size() + 1, "name"));
       for (FileSurvey survey : files) {
-        if (survey.whole()) {
+        if (survey.scannedAllRows()) {
           convert(survey, all, withPath, writer);
         }
       }
@@ -253,7 +255,7 @@ public final class CsvTable {
     CsvFile file = survey.file();
     int[] positions = survey.positions(all);
     String[] row = new String[all.size() + 1];
-    row[all.size()] = withPath ? StoredName.path(file.name()) : "";
+    row[all.size()] = withPath ? StoredName.enginePath(file.name()) : "";
     file.read(
         Long.MAX_VALUE,
         line -> {
@@ -262,7 +264,7 @@ public final class CsvTable {
             String cell =
                 at < 0
                     ? ""
-                    : survey.columns().get(at).convert(line.written(at), all.get(i).sentAs());
+                    : survey.columns().get(at).convert(line.written(at), all.get(i).transferType());
             if (cell == null) {
               throw file.ambiguityError(
                   "line %s has '%s', which is not a date in the order %s"
@@ -286,7 +288,7 @@ public final class CsvTable {
     String message = String.valueOf(failure.getMessage());
     boolean untyped =
         columns.values().stream().anyMatch(column -> column.type() == CellType.UNKNOWN);
-    return !files.stream().allMatch(FileSurvey::whole)
+    return !files.stream().allMatch(FileSurvey::scannedAllRows)
         && (message.contains(DirectScan.ROW_MISMATCH_ERROR)
             || message.contains("CSV")
             || message.contains("unicode")
@@ -336,8 +338,8 @@ public final class CsvTable {
     Map<String, List<String>> namesByNote = new LinkedHashMap<>();
     for (int i = 0; i < survey.columns().size(); i++) {
       ColumnFormat format = survey.columns().get(i);
-      TableColumn column = Objects.requireNonNull(columns.get(survey.key(i)));
-      if (format.type() == CellType.VARCHAR || !column.sentAs().sql().equals("VARCHAR")) {
+      TableColumn column = Objects.requireNonNull(columns.get(survey.columnKey(i)));
+      if (format.type() == CellType.VARCHAR || !column.transferType().sql().equals("VARCHAR")) {
         format
             .notes()
             .forEach(note ->

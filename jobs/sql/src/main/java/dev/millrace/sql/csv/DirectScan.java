@@ -45,8 +45,8 @@ final class DirectScan {
         && file.beginsWithWholeRow()
         && !TableFile.isBzip2(file.source())
         && !isUtf16Or32(file.source())
-        && survey.columns().stream().allMatch(ColumnFormat::plain)
-        && survey.columns().stream().anyMatch(ColumnFormat::filled);
+        && survey.columns().stream().allMatch(ColumnFormat::directlyReadable)
+        && survey.columns().stream().anyMatch(ColumnFormat::hasNoEmptyCells);
   }
 
   private static boolean isUtf16Or32(Source file) throws IOException {
@@ -59,7 +59,7 @@ final class DirectScan {
   /// scan.
   record Form(String head, String tail) {
     String over(List<String> files) {
-      return head + SqlQuotes.files(files.stream().map(StoredName::path)) + tail;
+      return head + SqlQuotes.files(files.stream().map(StoredName::enginePath)) + tail;
     }
   }
 
@@ -70,12 +70,12 @@ final class DirectScan {
     var cells = new StringBuilder();
     var casts = new StringBuilder();
     for (int i = 0; i < positions.length; i++) {
-      CellType type = columns.get(i).sentAs();
+      CellType type = columns.get(i).transferType();
       int at = positions[i];
       if (at < 0) {
         cells.append("NULL::").append(type.sql()).append(", ");
       } else {
-        char mark = survey.columns().get(at).mark();
+        char mark = survey.columns().get(at).decimalMark();
         String text =
             type == CellType.DOUBLE && mark == ',' ? "replace(c" + at + ", ',', '.')" : "c" + at;
         casts.append(", TRY_CAST(%s AS %s) AS v%d".formatted(text, type.sql(), at));
@@ -94,16 +94,16 @@ final class DirectScan {
         ", %s, buffer_size = 4194304, compression = '%s', header = %s, delim = %s, columns = %s) WHERE %s)"
             .formatted(
                 STRICT,
-                Compression.of(file.source()),
+                Compression.duckDbOption(file.source()),
                 file.header().lastLine() == 1,
                 SqlQuotes.string(file.separator()),
-                declaration(Collections.nCopies(width, CellType.VARCHAR)),
-                isData(survey)));
+                columnsArgument(Collections.nCopies(width, CellType.VARCHAR)),
+                dataRowCondition(survey)));
   }
 
   /// Returns the `columns` argument of `read_csv` for these types, with the columns named `c0`,
   /// `c1` and so on.
-  static String declaration(List<CellType> types) {
+  static String columnsArgument(List<CellType> types) {
     return IntStream.range(0, types.size())
         .mapToObj(i -> "c" + i + ": '" + types.get(i).sql() + "'")
         .collect(joining(", ", "{", "}"));
@@ -127,7 +127,7 @@ final class DirectScan {
                   : "("
                       + EXACT
                       + " OR isfinite($v) AND regexp_matches($c, '[.,eE]')) AND ($c >= '1' OR $c < '00')"
-                      + (format.mark() == ',' ? " AND NOT contains($c, '.')" : "");
+                      + (format.decimalMark() == ',' ? " AND NOT contains($c, '.')" : "");
           case DATE -> "$v IS NOT NULL AND $c LIKE '____-__-__'";
           case TIME -> matching(Cells.ISO_TIME);
           case TIMESTAMP -> matching(Cells.ISO_TIMESTAMP + "|" + Cells.ISO_DATE);
@@ -136,7 +136,7 @@ final class DirectScan {
     String infinite = type == CellType.DOUBLE ? " WHEN isinf($v) AND $c ILIKE '%inf%' THEN $v" : "";
     String missing = type == CellType.UNKNOWN ? "$c" : "NULL";
     return "CASE WHEN %s THEN $v WHEN $c IS NULL OR %s THEN %s%s ELSE %s END"
-        .formatted(fits, isAmong("$c", Cells.NULL_MARKERS), missing, infinite, FAIL);
+        .formatted(fits, listContains("$c", Cells.NULL_MARKERS), missing, infinite, FAIL);
   }
 
   private static String matching(String pattern) {
@@ -145,28 +145,32 @@ final class DirectScan {
 
   /// Returns a condition that raises an error on an empty row, a repeated header, a footer or a
   /// totals row, regardless of which columns the query uses.
-  private static String isData(FileSurvey survey) {
+  private static String dataRowCondition(FileSurvey survey) {
     List<String> filled =
         IntStream.range(0, survey.columns().size())
-            .filter(i -> survey.columns().get(i).filled())
+            .filter(i -> survey.columns().get(i).hasNoEmptyCells())
             .mapToObj(i -> "c" + i)
             .toList();
     List<String> labels = new ArrayList<>(FileSurvey.TOTALS);
     survey.file().header().written().stream()
         .limit(1)
         .forEach(name -> labels.addAll(List.of(name, '\uFEFF' + name)));
-    String whole =
+    String requiredCellsPresent =
         filled.stream().limit(2).map(cell -> cell + " IS NOT NULL").collect(joining(" AND "));
     // The first branch is a cheap test that most rows pass: a first cell that sorts before all the
     // labels can't be one of them. Each further branch that is evaluated adds about a tenth to the
     // scan time.
     return "CASE WHEN c0 < %s AND %s THEN true WHEN %2$s AND NOT coalesce(%s, false) THEN true ELSE %s END"
-        .formatted(SqlQuotes.string(Collections.min(labels)), whole, isAmong("c0", labels), FAIL);
+        .formatted(
+            SqlQuotes.string(Collections.min(labels)),
+            requiredCellsPresent,
+            listContains("c0", labels),
+            FAIL);
   }
 
   /// Returns a membership test. It uses `list_contains`, because DuckDB would turn a long IN list
   /// into a join.
-  static String isAmong(String cell, List<String> texts) {
+  static String listContains(String cell, List<String> texts) {
     return "list_contains("
         + texts.stream().map(SqlQuotes::string).collect(joining(", ", "[", "], "))
         + cell

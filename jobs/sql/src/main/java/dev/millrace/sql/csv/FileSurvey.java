@@ -14,18 +14,18 @@ import java.util.function.BiFunction;
 /// The result of scanning one CSV file or workbook to infer the formats of its columns, including
 /// whether numbers use a point or a comma as the decimal mark.
 ///
-/// @param whole whether all rows were scanned, instead of a sample
+/// @param scannedAllRows whether all rows were scanned, instead of a sample
 /// @param marks the decimal marks that are unambiguous, by column position
-/// @param byListsOnly whether the evidence in `marks` is weak, because cells such as `1,3` in all
-///   those columns might be lists instead of decimals
+/// @param marksMayBeLists whether the evidence in `marks` is weak, because cells such as `1,3` in
+///   all those columns might be lists instead of decimals
 /// @param unclear the columns whose decimal mark may have to be inferred from other files, by
 ///   position
 record FileSurvey(
     CsvFile file,
     List<ColumnFormat> columns,
-    boolean whole,
+    boolean scannedAllRows,
     Map<Integer, Character> marks,
-    boolean byListsOnly,
+    boolean marksMayBeLists,
     Map<Integer, ColumnSurvey> unclear) {
   /// Labels that typically begin a spreadsheet's totals row.
   static final List<String> TOTALS =
@@ -49,8 +49,8 @@ record FileSurvey(
     var rows =
         new Collector(
             file.header().names().stream().map(name -> new ColumnSurvey(file, name)).toList());
-    boolean whole = file.read(maxRows, rows, checkCancelled);
-    if (whole && rows.endsWithFooter() && file.answer(Answers.Question.FOOTER).isEmpty()) {
+    boolean scannedAllRows = file.read(maxRows, rows, checkCancelled);
+    if (scannedAllRows && rows.endsWithFooter() && file.answer(Answers.Question.FOOTER).isEmpty()) {
       throw file.ambiguityError(
           "the last row, in line " + rows.lastLine + ", looks like a total or a footer",
           "footer=1 (leave one row out) or footer=0 (it is data)");
@@ -59,19 +59,21 @@ record FileSurvey(
     Map<Integer, ColumnSurvey> unclear = new HashMap<>();
     for (int i = 0; i < rows.columns.size(); i++) {
       int at = i;
-      rows.columns.get(at).provenMark().ifPresent(mark -> marks.put(at, mark));
-      if (rows.columns.get(at).dependsOnOthers()) {
+      rows.columns.get(at).provenDecimalMark().ifPresent(mark -> marks.put(at, mark));
+      if (rows.columns.get(at).hasUnclearDecimalMark()) {
         unclear.put(at, rows.columns.get(at));
       }
     }
-    boolean byListsOnly = marks.keySet().stream().allMatch(at -> rows.columns.get(at).mayBeLists());
-    var alone = new NumberSurvey.Marks(Set.copyOf(marks.values()), byListsOnly, Set.of(), Set.of());
+    boolean marksMayBeLists =
+        marks.keySet().stream().allMatch(at -> rows.columns.get(at).mayBeLists());
+    var marksInThisFile =
+        new NumberSurvey.Marks(Set.copyOf(marks.values()), marksMayBeLists, Set.of(), Set.of());
     return new FileSurvey(
         file,
-        rows.columns.stream().map(column -> column.decide(alone)).toList(),
-        whole,
+        rows.columns.stream().map(column -> column.decide(marksInThisFile)).toList(),
+        scannedAllRows,
         marks,
-        byListsOnly,
+        marksMayBeLists,
         unclear);
   }
 
@@ -88,13 +90,13 @@ record FileSurvey(
             column.decide(
                 new NumberSurvey.Marks(
                     inFile,
-                    byListsOnly,
-                    proven.apply(key(at), file.separator()),
-                    proven.apply(key(at), "")))));
-    return new FileSurvey(file, decided, whole, marks, byListsOnly, unclear);
+                    marksMayBeLists,
+                    proven.apply(columnKey(at), file.separator()),
+                    proven.apply(columnKey(at), "")))));
+    return new FileSurvey(file, decided, scannedAllRows, marks, marksMayBeLists, unclear);
   }
 
-  String key(int position) {
+  String columnKey(int position) {
     return CsvHeader.key(file.header().names().get(position));
   }
 
@@ -109,7 +111,9 @@ record FileSurvey(
 
   boolean hasDecimalCommasIn(TableColumn column) {
     int at = positions(List.of(column))[0];
-    return at >= 0 && columns.get(at).type() == CellType.DOUBLE && columns.get(at).mark() == ',';
+    return at >= 0
+        && columns.get(at).type() == CellType.DOUBLE
+        && columns.get(at).decimalMark() == ',';
   }
 
   private static final class Collector implements CsvFile.RowSink {

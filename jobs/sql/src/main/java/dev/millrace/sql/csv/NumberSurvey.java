@@ -11,13 +11,13 @@ final class NumberSurvey {
   /// The decimal marks that are unambiguous elsewhere in the table.
   ///
   /// @param inFile the marks of the file's other columns
-  /// @param byListsOnly whether all of those columns [may be lists][#mayBeLists]
-  /// @param inLikeFiles the marks of the same column in files with the same separator
+  /// @param inFileMayBeLists whether all of those columns [may be lists][#mayBeLists]
+  /// @param inSameSeparatorFiles the marks of the same column in files with the same separator
   /// @param inAllFiles the marks of the same column in any file
   record Marks(
       Set<Character> inFile,
-      boolean byListsOnly,
-      Set<Character> inLikeFiles,
+      boolean inFileMayBeLists,
+      Set<Character> inSameSeparatorFiles,
       Set<Character> inAllFiles) {}
 
   private final String separator;
@@ -54,8 +54,8 @@ final class NumberSurvey {
 
   /// Records a cell, and returns whether it is a number under either decimal mark.
   boolean add(long line, String cell) {
-    String point = Cells.number(cell, '.');
-    String comma = Cells.number(cell, ',');
+    String point = Cells.normalizeNumber(cell, '.');
+    String comma = Cells.normalizeNumber(cell, ',');
     CellType pointType = Cells.typeOfNumber(point);
     CellType commaType = Cells.typeOfNumber(comma);
     typeIfPointIsMark = typeIfPointIsMark.commonType(pointType);
@@ -107,7 +107,7 @@ final class NumberSurvey {
 
   /// Returns the decimal mark if only one fits all cells. A comma is not accepted in a
   /// comma-separated file, where `"1,3"` may be a list.
-  Optional<Character> provenMark() {
+  Optional<Character> provenDecimalMark() {
     if (typeIfPointIsMark.numeric() == typeIfCommaIsMark.numeric()
         || reasonToKeepAsText().isPresent()) {
       return Optional.empty();
@@ -132,12 +132,12 @@ final class NumberSurvey {
   /// Decides the decimal mark, or returns empty if the user must be asked.
   Optional<Character> mark(Marks others) {
     if (!isUnclear()) {
-      return points.count() + commas.count() == 0 ? Optional.of('.') : provenMark();
+      return points.count() + commas.count() == 0 ? Optional.of('.') : provenDecimalMark();
     }
-    if (others.inLikeFiles().size() == 1) {
-      return others.inLikeFiles().stream().findFirst();
+    if (others.inSameSeparatorFiles().size() == 1) {
+      return others.inSameSeparatorFiles().stream().findFirst();
     }
-    if (!others.inLikeFiles().isEmpty() || (unclearPoint && unclearComma)) {
+    if (!others.inSameSeparatorFiles().isEmpty() || (unclearPoint && unclearComma)) {
       return Optional.empty();
     }
     boolean commaElsewhere = others.inFile().contains(',') || others.inAllFiles().contains(',');
@@ -145,9 +145,9 @@ final class NumberSurvey {
     if (unclearPoint) {
       // DuckDB also reads a point as the decimal mark, so accept it unless there is evidence
       // against it.
-      boolean usual =
+      boolean pointIsLikely =
           separator.equals(",") || (!commaElsewhere && (pointElsewhere || !separator.equals(";")));
-      return usual ? Optional.of('.') : Optional.empty();
+      return pointIsLikely ? Optional.of('.') : Optional.empty();
     }
     if (others.inFile().isEmpty() || commaElsewhere == pointElsewhere) {
       return Optional.empty();
@@ -159,7 +159,7 @@ final class NumberSurvey {
     // Accept the comma as the decimal mark only in a semicolon-separated file. Even then, ask if
     // the other columns do look like lists and this column has both `521` and `2,722`, because its
     // comma more likely groups thousands.
-    boolean weak = others.byListsOnly() && hasThreeDigitInteger;
+    boolean weak = others.inFileMayBeLists() && hasThreeDigitInteger;
     return separator.equals(";") && !weak ? Optional.of(',') : Optional.empty();
   }
 

@@ -11,9 +11,10 @@ import java.util.function.Predicate;
 /// @param files the number of files that have the column
 /// @param mixed whether the column became text because the files disagree on its type, as when one
 ///   has numbers and another has dates
-/// @param doubt the question to ask the user if a query reads the column, when its format is
+/// @param question the question to ask the user if a query reads the column, when its format is
 ///   ambiguous
-record TableColumn(String name, CellType type, int files, boolean mixed, Optional<String> doubt) {
+record TableColumn(
+    String name, CellType type, int files, boolean mixed, Optional<String> question) {
   TableColumn mergedWith(TableColumn other) {
     CellType both = type.commonType(other.type);
     boolean differ =
@@ -23,31 +24,31 @@ record TableColumn(String name, CellType type, int files, boolean mixed, Optiona
         both,
         files + other.files,
         mixed || (differ && both == CellType.VARCHAR),
-        both == CellType.VARCHAR ? Optional.empty() : doubt.or(other::doubt));
+        both == CellType.VARCHAR ? Optional.empty() : question.or(other::question));
   }
 
   /// Returns this column with the user's choice applied to any [TypeConflict] among its files.
   ///
   /// @param formats the column's format in each file that has values in it, by file label
-  TableColumn settled(Map<String, ColumnFormat> formats, TypeConflict.Choice choice) {
-    boolean mixesTimeZones = mixed && formats.values().stream().allMatch(it -> it.type().dated());
+  TableColumn withConflictChoice(Map<String, ColumnFormat> formats, TypeConflict.Choice choice) {
+    boolean mixesTimeZones = mixed && formats.values().stream().allMatch(it -> it.type().hasDate());
     Predicate<ColumnFormat> wouldChangeValues =
         mixesTimeZones
             ? it -> it.type() != CellType.TIMESTAMPTZ
             : it -> type == CellType.DOUBLE && it.longIntegers();
-    Optional<String> question =
+    Optional<String> conflictQuestion =
         formats.entrySet().stream()
             .filter(it -> wouldChangeValues.test(it.getValue()))
             .findFirst()
             .map(it ->
                 (mixesTimeZones ? TypeConflict.ZONES : TypeConflict.DIGITS)
                     .question(it.getKey(), name));
-    if (question.isEmpty()) {
+    if (conflictQuestion.isEmpty()) {
       return this;
     }
     CellType common = mixesTimeZones ? CellType.TIMESTAMPTZ : type;
     return switch (choice) {
-      case ASK -> new TableColumn(name, common, files, false, question);
+      case ASK -> new TableColumn(name, common, files, false, conflictQuestion);
       case TEXT -> new TableColumn(name, CellType.VARCHAR, files, mixed, Optional.empty());
       case CONVERT ->
           new TableColumn(
@@ -55,13 +56,13 @@ record TableColumn(String name, CellType type, int files, boolean mixed, Optiona
               common,
               files,
               false,
-              formats.values().stream().flatMap(it -> it.doubt().stream()).findFirst());
+              formats.values().stream().flatMap(it -> it.question().stream()).findFirst());
     };
   }
 
   /// The type in which the column's cells are passed to the engine. An ambiguous column is passed
   /// as text.
-  CellType sentAs() {
-    return doubt.isPresent() ? CellType.VARCHAR : type;
+  CellType transferType() {
+    return question.isPresent() ? CellType.VARCHAR : type;
   }
 }

@@ -104,7 +104,7 @@ public final class Engine {
 
   /// Runs a query with a small result, and returns the first two cells of each row. The query must
   /// begin with `SELECT` or `EXPLAIN`. Cells are truncated to [#MAX_CHARS].
-  public List<Map.Entry<String, String>> pairs(String query) throws IOException {
+  public List<Map.Entry<String, String>> queryPairs(String query) throws IOException {
     request(EngineMain.EXECUTE, query);
     return response().stream().map(row -> Map.entry(row.name(), row.type())).toList();
   }

@@ -49,8 +49,8 @@ final class ArrowDurations {
       List.of(1L, 1_000L, 1_000_000L, 1_000_000_000L);
 
   private final ByteBuffer buffer;
-  private final Map<List<String>, Long> found = new HashMap<>();
-  private int fields;
+  private final Map<List<String>, Long> unitsPerSecondByPath = new HashMap<>();
+  private int fieldCount;
   private long nameBytes;
 
   private ArrowDurations(ByteBuffer buffer) {
@@ -58,7 +58,7 @@ final class ArrowDurations {
   }
 
   /// Returns the number of units per second for each duration column, keyed by its [SqlType] path.
-  static Map<List<String>, Long> of(Source file) {
+  static Map<List<String>, Long> unitsPerSecondByPath(Source file) {
     String footer = footer(file);
     int at = footer.lastIndexOf(KEY);
     if (at < 0) {
@@ -101,30 +101,30 @@ final class ArrowDurations {
   /// Parses the schema message. It is preceded by its length and, since Arrow 0.15, by a marker
   /// before the length.
   private Map<List<String>, Long> read() {
-    int message = follow(buffer.getInt(0) == -1 ? 2 * Integer.BYTES : Integer.BYTES);
+    int message = followOffset(buffer.getInt(0) == -1 ? 2 * Integer.BYTES : Integer.BYTES);
     addAll(
-        fieldPosition(follow(fieldPosition(message, MESSAGE_HEADER)), SCHEMA_FIELDS),
+        fieldPosition(followOffset(fieldPosition(message, MESSAGE_HEADER)), SCHEMA_FIELDS),
         List.of(),
         true);
-    return found;
+    return unitsPerSecondByPath;
   }
 
   private void addAll(int slot, List<String> parent, boolean childrenHaveNames) {
     Objects.checkIndex(parent.size(), MAX_DEPTH);
     Set<String> taken = new HashSet<>();
-    for (int i = 1; slot != 0 && i <= buffer.getInt(follow(slot)); i++) {
-      Objects.checkIndex(fields++, MAX_FIELDS);
-      int field = follow(follow(slot) + i * Integer.BYTES);
+    for (int i = 1; slot != 0 && i <= buffer.getInt(followOffset(slot)); i++) {
+      Objects.checkIndex(fieldCount++, MAX_FIELDS);
+      int field = followOffset(followOffset(slot) + i * Integer.BYTES);
       List<String> path =
-          SqlType.child(
+          SqlType.childPath(
               parent,
               childrenHaveNames
-                  ? RenamedColumns.unique(name(fieldPosition(field, FIELD_NAME)), taken)
+                  ? RenamedColumns.claimUniqueName(name(fieldPosition(field, FIELD_NAME)), taken)
                   : SqlType.ITEM);
       int tag = buffer.get(fieldPosition(field, FIELD_TYPE_TAG));
       if (tag == DURATION_TAG) {
-        int unit = fieldPosition(follow(fieldPosition(field, FIELD_TYPE)), DURATION_UNIT);
-        found.put(path, UNITS_PER_SECOND.get(unit == 0 ? 1 : buffer.getShort(unit)));
+        int unit = fieldPosition(followOffset(fieldPosition(field, FIELD_TYPE)), DURATION_UNIT);
+        unitsPerSecondByPath.put(path, UNITS_PER_SECOND.get(unit == 0 ? 1 : buffer.getShort(unit)));
       }
       addAll(fieldPosition(field, FIELD_CHILDREN), path, tag == STRUCT_TAG);
     }
@@ -134,12 +134,12 @@ final class ArrowDurations {
     if (slot == 0) {
       return "";
     }
-    int length = buffer.getInt(follow(slot));
+    int length = buffer.getInt(followOffset(slot));
     nameBytes = Objects.checkIndex(nameBytes + length, FOOTER_BYTES);
-    return UTF_8.decode(buffer.slice(follow(slot) + Integer.BYTES, length)).toString();
+    return UTF_8.decode(buffer.slice(followOffset(slot) + Integer.BYTES, length)).toString();
   }
 
-  private int follow(int position) {
+  private int followOffset(int position) {
     return position + buffer.getInt(position);
   }
 

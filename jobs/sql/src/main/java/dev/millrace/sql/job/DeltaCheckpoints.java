@@ -18,7 +18,7 @@ record DeltaCheckpoints(Engine engine) {
   private static final int MAX_JSON_BYTES = 32 << 20;
 
   Source asJson(Source checkpoint) throws IOException {
-    String file = SqlQuotes.files(Stream.of(StoredName.path(checkpoint.name())));
+    String file = SqlQuotes.files(Stream.of(StoredName.enginePath(checkpoint.name())));
     String query =
         DeltaProtocol.checkpointQuery("read_parquet(" + file + ", hive_partitioning = false)");
     engine.execute("COPY (%s) TO '%s' (FORMAT json)".formatted(query, SCRATCH_FILE));

@@ -92,8 +92,8 @@ final class DeltaLog {
     // Delta readers do.
     for (var log : logsByRoot.entrySet()) {
       String root = log.getKey();
-      List<Source> own = current.stream().filter(file -> mayBelong(file, root)).toList();
-      if (own.isEmpty()) {
+      List<Source> tableFiles = current.stream().filter(file -> mayBelong(file, root)).toList();
+      if (tableFiles.isEmpty()) {
         continue;
       }
       var segment =
@@ -101,9 +101,9 @@ final class DeltaLog {
               .orElseThrow(
                   () -> unreadable(root, "the log of this Delta table lacks some of its versions"));
       Snapshot snapshot = replay(root, segment);
-      if (applies(root, own, snapshot, segment.wholeHistory())) {
+      if (logSelectsFiles(root, tableFiles, snapshot, segment.wholeHistory())) {
         appliedRoots.add(root);
-        String part = namedPart(root, files);
+        String part = referencedFolder(root, files);
         keepLiveFiles(root, snapshot, part, current);
         table
             .notes()
@@ -147,11 +147,11 @@ final class DeltaLog {
   /// was never used, so the user must confirm it.
   ///
   /// @param wholeHistory whether the log still has every version of the table
-  private boolean applies(
+  private boolean logSelectsFiles(
       String root, List<Source> files, Snapshot snapshot, boolean wholeHistory) {
     StoredName name = table.name();
     if ((!wholeHistory
-            && !name.meansInputs()
+            && !name.isInputsPlaceholder()
             && root.startsWith(name.labelPrefix() + name.folder()))
         || files.stream()
             .anyMatch(file ->
@@ -189,7 +189,7 @@ final class DeltaLog {
         .live()
         .forEach((label, added) -> {
           if (present.contains(label)) {
-            requirePlain(root, added);
+            requireReadableAsPlainParquet(root, added);
           } else if (table.name().selects(label)
               && label.startsWith(part)
               && !table.isAnswered(label, "skip")) {
@@ -208,14 +208,14 @@ final class DeltaLog {
   /// Returns the folder within the table that the query refers to. The placeholder `'{}'`, which
   /// stands for the job's inputs, names no folder, so in that case it is derived from the input
   /// files.
-  private String namedPart(String root, List<Source> files) {
+  private String referencedFolder(String root, List<Source> files) {
     String common =
         KeyPaths.commonParent(
             files.stream()
                 .filter(DeltaLog::isData)
                 .map(Source::name)
                 .filter(it -> it.startsWith(root)));
-    return table.name().meansInputs()
+    return table.name().isInputsPlaceholder()
             && root.startsWith(StoredName.SCHEME)
             && common.startsWith(root)
         ? common
@@ -228,7 +228,7 @@ final class DeltaLog {
   }
 
   /// The types of the partition columns.
-  Map<String, String> partitions() {
+  Map<String, String> partitionColumnTypes() {
     return partitions;
   }
 
@@ -248,7 +248,7 @@ final class DeltaLog {
   }
 
   /// Returns a query that has the schema's columns and one extra column, but no rows.
-  String withoutRows(String extraColumn) {
+  String emptyQuery(String extraColumn) {
     var cells = new StringJoiner(", ");
     for (Map<String, String> types : List.of(columns, partitions)) {
       types.forEach((name, type) -> cells.add(nullCell(name, type)));
@@ -354,7 +354,7 @@ final class DeltaLog {
     return DeltaNames.decode(file.path("path").asText());
   }
 
-  private static void requirePlain(String root, JsonNode added) {
+  private static void requireReadableAsPlainParquet(String root, JsonNode added) {
     if (added.hasNonNull("deletionVector")) {
       throw unreadable(root, "this Delta table has deletion vectors");
     }

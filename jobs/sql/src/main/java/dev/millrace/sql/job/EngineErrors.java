@@ -94,7 +94,7 @@ final class EngineErrors {
   }
 
   /// Whether a query failed because the `filename` column was missing.
-  static boolean missesFilename(Engine.Failure failure) {
+  static boolean isMissingFilenameColumn(Engine.Failure failure) {
     return MISSING_FILENAME.matcher(unwrapped(failure)).lookingAt();
   }
 
@@ -119,11 +119,15 @@ final class EngineErrors {
     }
     // Drop the text after the first empty line. It quotes the statement, including the SQL that
     // Millrace wrapped around the query.
-    String whole = message.split("\\n\\n|\\nLINE \\d", 2)[0].strip().replaceAll("\\s+", " ");
-    boolean isMillraceQuestion = whole.startsWith(INVALID_INPUT + SqlQuotes.QUESTION);
+    String firstParagraph =
+        message.split("\\n\\n|\\nLINE \\d", 2)[0].strip().replaceAll("\\s+", " ");
+    boolean isMillraceQuestion = firstParagraph.startsWith(INVALID_INPUT + SqlQuotes.QUESTION);
     String reason =
         Text.printable(
-            isMillraceQuestion ? whole.replaceFirst(SqlQuotes.QUESTION, "") : whole, MAX_CHARS);
+            isMillraceQuestion
+                ? firstParagraph.replaceFirst(SqlQuotes.QUESTION, "")
+                : firstParagraph,
+            MAX_CHARS);
     if (isMillraceQuestion && reason.contains("--answer")) {
       return new MillraceException(ErrorCode.BAD_INPUT, reason.substring(INVALID_INPUT.length()))
           .with(ErrorInfo.REASON, "question");
@@ -134,7 +138,7 @@ final class EngineErrors {
             .map(mistake -> mistake.getKey().matcher(reason).replaceFirst(mistake.getValue()))
             .findFirst()
             .orElseGet(() -> reason + ": " + remedy(message));
-    Optional<QueryPosition> position = place(message, sql);
+    Optional<QueryPosition> position = findPosition(message, sql);
     return new MillraceException(
             ErrorCode.BAD_INPUT, "sql: " + position.map(it -> it + ": ").orElse("") + words)
         .withDetails(position.map(QueryPosition::details).orElse(Map.of()))
@@ -147,7 +151,7 @@ final class EngineErrors {
         .with(ErrorInfo.REASON, resource + "-limit");
   }
 
-  private static Optional<QueryPosition> place(String message, String sql) {
+  private static Optional<QueryPosition> findPosition(String message, String sql) {
     Matcher excerpt = EXCERPT.matcher(message);
     if (!excerpt.find()) {
       return Optional.empty();

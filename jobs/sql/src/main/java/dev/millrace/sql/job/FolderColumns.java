@@ -45,7 +45,7 @@ final class FolderColumns {
   ///
   /// @param path the quoted name of the column that holds the path of each row's file
   /// @param taken the files' own column names in lower case, which a folder never overrides
-  List<String> cells(String path, Set<String> taken, Consumer<String> notes) {
+  List<String> selectItems(String path, Set<String> taken, Consumer<String> notes) {
     List<String> cells = new ArrayList<>();
     Set<String> names = new HashSet<>(taken);
     values.forEach((name, all) -> {
@@ -64,7 +64,7 @@ final class FolderColumns {
           value = "nullif(" + value + ", " + SqlQuotes.string(none) + ")";
         }
       }
-      String type = declared.getOrDefault(name, type(all));
+      String type = declared.getOrDefault(name, inferType(all));
       String cell =
           type.equals("TIMESTAMPTZ")
               ? "timezone('UTC', url_decode(" + value + ")::TIMESTAMP)"
@@ -74,7 +74,7 @@ final class FolderColumns {
     return cells;
   }
 
-  private static String type(Set<String> values) {
+  private static String inferType(Set<String> values) {
     if (values.isEmpty()) {
       return "VARCHAR";
     }

@@ -47,7 +47,7 @@ final class JsonTable {
   private static final Pattern ISO = Pattern.compile(LOCAL + "|" + ZONED);
 
   /// Matches timestamps for which DuckDB would guess the order of day, month and year.
-  private static final Pattern UNCLEAR_TIME =
+  private static final Pattern AMBIGUOUS_TIMESTAMP =
       Pattern.compile("\\d\\d?[-/.]\\d\\d?[-/.]\\d{1,4}[T ]\\d\\d?:.*");
 
   /// A SQL condition that is true if converting an integer to DOUBLE would lose digits: the integer
@@ -61,14 +61,14 @@ final class JsonTable {
   private final Engine engine;
   private final String scratch;
 
-  /// The [StoredName#path] of each file, by the path at which DuckDB reads it.
+  /// The [StoredName#enginePath] of each file, by the path at which DuckDB reads it.
   private final Map<String, String> paths = new LinkedHashMap<>();
 
   /// Records, for each file and field, whether all of the field's strings in the first rows are ISO
   /// dates or timestamps.
   private final Map<String, Map<String, Boolean>> isoFields = new HashMap<>();
 
-  private boolean unclearTimes;
+  private boolean hasAmbiguousTimestamps;
 
   /// The fields in the first rows of all files.
   private final Set<String> sampledFields = new HashSet<>();
@@ -88,8 +88,8 @@ final class JsonTable {
 
   /// Adds a file, and returns the fields of its first rows.
   Set<String> add(Source file) throws IOException {
-    Compression.requireWhole(file, engine);
-    String path = StoredName.path(file.name());
+    Compression.requireComplete(file, engine);
+    String path = StoredName.enginePath(file.name());
     paths.put(file.name().matches("(?is).*\\.bz2") ? recompressed(file) : path, path);
     Map<String, Boolean> iso = isoFields.computeIfAbsent(path, _ -> new HashMap<>());
     Set<String> fields = new HashSet<>();
@@ -100,7 +100,7 @@ final class JsonTable {
         if (inRow && parser.hasToken(JsonToken.FIELD_NAME)) {
           fields.add(parser.currentName());
         } else if (parser.hasToken(JsonToken.VALUE_STRING)) {
-          unclearTimes |= UNCLEAR_TIME.matcher(parser.getText()).matches();
+          hasAmbiguousTimestamps |= AMBIGUOUS_TIMESTAMP.matcher(parser.getText()).matches();
           if (inRow) {
             iso.merge(
                 parser.currentName(), ISO.matcher(parser.getText()).matches(), Boolean::logicalAnd);
@@ -142,15 +142,15 @@ final class JsonTable {
 
   /// Returns the files as one part, or as several parts if their types may differ.
   ///
-  /// @param pathColumn the name of an extra column that holds the [StoredName#path] of each row's
-  ///   file
+  /// @param pathColumn the name of an extra column that holds the [StoredName#enginePath] of each
+  ///   row's file
   List<TablePart> parts(Optional<String> pathColumn, Consumer<String> notes) throws IOException {
     List<String> all = List.copyOf(paths.keySet());
     List<String> pendingNotes = new ArrayList<>();
-    TablePart whole = part(all, pathColumn, pendingNotes::add);
+    TablePart singlePart = part(all, pathColumn, pendingNotes::add);
     if (!hasMixedTypes || all.size() == 1) {
       pendingNotes.forEach(notes);
-      return List.of(whole);
+      return List.of(singlePart);
     }
     Map<Map<List<String>, String>, List<String>> byKinds = new LinkedHashMap<>();
     for (String file : all) {
@@ -175,13 +175,13 @@ final class JsonTable {
   /// Passes each part's field names, as written, and its column names to `action`. Call this after
   /// [#parts].
   void forEachHeader(BiConsumer<List<String>, List<String>> action) {
-    headers.forEach(
-        names -> action.accept(names.stream().map(name -> written(name, names)).toList(), names));
+    headers.forEach(names ->
+        action.accept(names.stream().map(name -> originalFieldName(name, names)).toList(), names));
   }
 
   /// Undoes DuckDB's renaming of a duplicate name. For example, returns `T` for the column `T_1`,
   /// if no sampled field is called `T_1` and another column is called `t`.
-  private String written(String name, List<String> names) {
+  private String originalFieldName(String name, List<String> names) {
     String stem = name.replaceFirst("_\\d+$", "");
     return !sampledFields.contains(name) && names.stream().anyMatch(stem::equalsIgnoreCase)
         ? stem
@@ -196,11 +196,11 @@ final class JsonTable {
     headers.add(columns.stream().map(Column::name).toList());
     hasMixedTypes |=
         rows.kinds().containsValue("JSON")
-            || columns.stream().anyMatch(it -> isoFindings(it, files).size() > 1);
+            || columns.stream().anyMatch(it -> isoFlagsAcrossFiles(it, files).size() > 1);
     Set<List<String>> rounded =
         choice == TypeConflict.Choice.CONVERT ? Set.of() : pathsLosingDigits(files, rows);
     boolean asText = choice == TypeConflict.Choice.TEXT && !rounded.isEmpty();
-    String call = readJsonCall(files, pathColumn, asText ? declared(rows, rounded) : "");
+    String call = readJsonCall(files, pathColumn, asText ? columnTypeOptions(rows, rounded) : "");
     SqlType.Rewrite askIfRounded =
         (path, _, value) ->
             rounded.contains(path) && !asText
@@ -214,7 +214,7 @@ final class JsonTable {
       cells.add(
           SqlType.parse(column.type())
                   .rewritten(
-                      SqlType.child(List.of(), column.name()),
+                      SqlType.childPath(List.of(), column.name()),
                       cell(column, files, call, notes),
                       askIfRounded)
               + " AS "
@@ -241,13 +241,17 @@ final class JsonTable {
     String tests =
         doubles.stream()
             .map(path ->
-                "bool_or(" + rows.has(path, text -> LOSES_DIGITS.replace("$", text)) + ") IS TRUE")
+                "bool_or("
+                    + rows.anyValueCondition(path, text -> LOSES_DIGITS.replace("$", text))
+                    + ") IS TRUE")
             .collect(joining(", "));
     var found =
-        engine.pairs(
+        engine.queryPairs(
             "SELECT unnest([%s])::VARCHAR, '' FROM %s"
                 .formatted(
-                    tests, readJsonCall(files, Optional.empty(), declared(rows, kinds.keySet()))));
+                    tests,
+                    readJsonCall(
+                        files, Optional.empty(), columnTypeOptions(rows, kinds.keySet()))));
     return IntStream.range(0, doubles.size())
         .filter(i -> found.get(i).getKey().equals("true"))
         .mapToObj(doubles::get)
@@ -256,26 +260,27 @@ final class JsonTable {
 
   /// Builds the `read_json` options that declare the column types. For values that are not objects,
   /// DuckDB returns a single column named `json`.
-  private String declared(SqlType rows, Set<List<String>> texts) {
+  private String columnTypeOptions(SqlType rows, Set<List<String>> texts) {
     boolean records = !sampledFields.isEmpty() || !rows.children().keySet().equals(Set.of("json"));
     return ", records = %s, columns = {%s}".formatted(records, rows.declaration(texts));
   }
 
   private String readJsonCall(List<String> files, Optional<String> pathColumn, String columns) {
-    return TableViews.call(
+    return TableViews.readerCall(
         "read_json",
         files,
         pathColumn,
         ", sample_size = -1, maximum_sample_files = -1, map_inference_threshold = -1, field_appearance_threshold = 0, dateformat = '%Y-%m-%d'"
-            + (unclearTimes ? ", timestampformat = 'iso'" : "")
+            + (hasAmbiguousTimestamps ? ", timestampformat = 'iso'" : "")
             + columns);
   }
 
   private boolean hasIsoTexts(Column column, List<String> files) {
-    return column.type().equals("VARCHAR") && isoFindings(column, files).equals(Set.of(true));
+    return column.type().equals("VARCHAR")
+        && isoFlagsAcrossFiles(column, files).equals(Set.of(true));
   }
 
-  private Set<Boolean> isoFindings(Column column, List<String> files) {
+  private Set<Boolean> isoFlagsAcrossFiles(Column column, List<String> files) {
     return files.stream()
         .flatMap(file ->
             Stream.ofNullable(isoFields.getOrDefault(paths.get(file), Map.of()).get(column.name())))
@@ -329,7 +334,7 @@ final class JsonTable {
     String all =
         "bool_and(%1$s IS NULL OR (regexp_full_match(%1$s, '%2$s') AND try_cast(%1$s AS TIMESTAMPTZ) IS NOT NULL))";
     return engine
-        .pairs(
+        .queryPairs(
             "SELECT CASE WHEN %s THEN 'TIMESTAMP' WHEN %s THEN 'TIMESTAMPTZ' ELSE 'VARCHAR' END, '' FROM %s"
                 .formatted(all.formatted(column, LOCAL), all.formatted(column, ZONED), call))
         .getFirst()

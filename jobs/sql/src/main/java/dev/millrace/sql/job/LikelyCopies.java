@@ -42,8 +42,8 @@ final class LikelyCopies {
         Comparator.comparingInt((Source it) -> it.name().length())
             .thenComparing(it -> !TableFile.isTable(it.name()));
     for (Source file : files.stream().sorted(originalsFirst).toList()) {
-      Source sameStem = byStem.putIfAbsent(without(COPY_MARKER, file), file);
-      Source unnumbered = byName.putIfAbsent(without(NUMBERED, file), file);
+      Source sameStem = byStem.putIfAbsent(nameWithout(COPY_MARKER, file), file);
+      Source unnumbered = byName.putIfAbsent(nameWithout(NUMBERED, file), file);
       if (sameStem != null) {
         originals.put(file.name(), sameStem.name());
       } else if (unnumbered != null && beginAlike(file, unnumbered)) {
@@ -53,7 +53,7 @@ final class LikelyCopies {
     return originals;
   }
 
-  private static String without(Pattern marks, Source file) {
+  private static String nameWithout(Pattern marks, Source file) {
     return KeyPaths.parent(file.name()) + marks.matcher(KeyPaths.name(file.name())).replaceAll("");
   }
 

@@ -29,7 +29,7 @@ final class ParquetTable {
   ///
   /// @param label the file's name in the query
   /// @param durations the number of units per second in each duration column, from
-  ///   [ArrowDurations#of]
+  ///   [ArrowDurations#unitsPerSecondByPath]
   private record Member(String label, Map<List<String>, Long> durations) {}
 
   private final Engine engine;
@@ -47,14 +47,15 @@ final class ParquetTable {
   /// Adds files, and returns the column names of each, keyed by its label.
   Map<String, Set<String>> add(List<Source> files) throws IOException {
     Map<String, Set<String>> columns = new LinkedHashMap<>();
-    for (List<Source> alike : bySchema(files)) {
+    for (List<Source> alike : groupBySchema(files)) {
       SqlType rows =
           SqlType.ofRows(
               engine.describe(
                   readParquetCall(Stream.of(alike.getFirst().name()), Optional.empty())));
       checkSchema(alike.getFirst(), rows);
       for (Source file : alike) {
-        var member = new Member(file.name(), new HashMap<>(ArrowDurations.of(file)));
+        var member =
+            new Member(file.name(), new HashMap<>(ArrowDurations.unitsPerSecondByPath(file)));
         Map<List<String>, String> kinds = rows.kinds();
         member.durations().keySet().removeIf(path -> !"BIGINT".equals(kinds.get(path)));
         member.durations().forEach((path, units) -> kinds.put(path, units + " per second"));
@@ -70,8 +71,9 @@ final class ParquetTable {
   private void checkSchema(Source file, SqlType rows) throws IOException {
     String query =
         "SELECT name, if(precision > 38, '%s', coalesce(num_children, 0)::VARCHAR) FROM parquet_schema(%s) ORDER BY column_id"
-            .formatted(WIDE_DECIMAL, SqlQuotes.files(Stream.of(StoredName.path(file.name()))));
-    var nodes = engine.pairs(query).iterator();
+            .formatted(
+                WIDE_DECIMAL, SqlQuotes.files(Stream.of(StoredName.enginePath(file.name()))));
+    var nodes = engine.queryPairs(query).iterator();
     renamed.add(children(nodes.next(), nodes), List.copyOf(rows.children().keySet()));
   }
 
@@ -97,11 +99,11 @@ final class ParquetTable {
 
   /// Groups files by schema. A group is split every 1,000 files, so that no cell of the engine's
   /// response is truncated.
-  private List<List<Source>> bySchema(List<Source> files) throws IOException {
+  private List<List<Source>> groupBySchema(List<Source> files) throws IOException {
     if (files.size() <= 1) {
       return files.stream().map(List::of).toList();
     }
-    List<String> paths = files.stream().map(it -> StoredName.path(it.name())).toList();
+    List<String> paths = files.stream().map(it -> StoredName.enginePath(it.name())).toList();
     String query =
         """
         SELECT '', string_agg(place::VARCHAR, ' ' ORDER BY place) FROM (
@@ -113,7 +115,7 @@ final class ParquetTable {
             .formatted(
                 paths.stream().map(SqlQuotes::string).collect(joining(", ")),
                 SqlQuotes.files(paths.stream()));
-    return engine.pairs(query).stream()
+    return engine.queryPairs(query).stream()
         .map(row ->
             Stream.of(row.getValue().split(" ", -1))
                 .map(at -> files.get(Integer.parseInt(at)))
@@ -123,8 +125,8 @@ final class ParquetTable {
 
   /// Returns the table's parts, each of which reads one group of files whose types agree.
   ///
-  /// @param pathColumn the name of an extra column that holds the [StoredName#path] of each row's
-  ///   file
+  /// @param pathColumn the name of an extra column that holds the [StoredName#enginePath] of each
+  ///   row's file
   List<TablePart> parts(Optional<String> pathColumn) throws IOException {
     List<TablePart> parts = new ArrayList<>();
     for (List<Member> group : TablePart.groups(filesByColumnTypes)) {
@@ -173,6 +175,7 @@ final class ParquetTable {
   }
 
   private static String readParquetCall(Stream<String> labels, Optional<String> pathColumn) {
-    return TableViews.call("read_parquet", labels.map(StoredName::path).toList(), pathColumn, "");
+    return TableViews.readerCall(
+        "read_parquet", labels.map(StoredName::enginePath).toList(), pathColumn, "");
   }
 }

@@ -50,8 +50,8 @@ final class QueryInputs {
   }
 
   /// Returns the files that a name matches, and fails if there are none.
-  List<Source> of(StoredName name) {
-    List<Source> files = selected(name);
+  List<Source> requireFiles(StoredName name) {
+    List<Source> files = findFiles(name);
     if (files.isEmpty()) {
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
@@ -66,11 +66,11 @@ final class QueryInputs {
   }
 
   /// Returns the files that a name matches, which may be none.
-  List<Source> selected(StoredName name) {
-    return List.copyOf(select(name).toList());
+  List<Source> findFiles(StoredName name) {
+    return List.copyOf(matchingExceptAnalysisResults(name).toList());
   }
 
-  private Stream<Input> select(StoredName name) {
+  private Stream<Input> matchingExceptAnalysisResults(StoredName name) {
     Set<String> leftOut = excludedAnalysisResults(name);
     return matching(name).filter(file -> !leftOut.contains(file.name()));
   }
@@ -87,10 +87,11 @@ final class QueryInputs {
     Set<String> results = new TreeSet<>();
     boolean hasOtherFiles = false;
     for (String label : labels) {
-      if (name.findsUnnamed(label) && AnalysisResults.includes(label, this::head)) {
+      if (name.matchesWithoutRequestingResults(label)
+          && AnalysisResults.includes(label, this::head)) {
         results.add(label);
       } else {
-        hasOtherFiles |= !name.findsTemporary(label);
+        hasOtherFiles |= !name.matchesTemporaryFile(label);
       }
     }
     return hasOtherFiles ? results : Set.of();
@@ -116,13 +117,14 @@ final class QueryInputs {
             byLabel.values().stream()
                 .filter(file ->
                     file.name().contains(DeltaNames.LOG) && file.name().endsWith(".parquet")),
-            query.rawFiles().stream().flatMap(this::select),
+            query.rawFiles().stream().flatMap(this::matchingExceptAnalysisResults),
             query.tables().stream()
-                .flatMap(this::select)
+                .flatMap(this::matchingExceptAnalysisResults)
                 .filter(file -> FileFormat.of(file) != FileFormat.CSV || CsvTable.isLarge(file)))
         .flatMap(some -> some)
         .forEach(file ->
-            files.put(StoredName.path(file.name()).substring(StoredName.SCHEME.length()), file));
+            files.put(
+                StoredName.enginePath(file.name()).substring(StoredName.SCHEME.length()), file));
     return files;
   }
 

@@ -71,7 +71,9 @@ final class QueryRun {
       compute(result);
       return true;
     } catch (Engine.Failure e) {
-      if (hidesFilename && !views.withFilename().isEmpty() && EngineErrors.missesFilename(e)) {
+      if (hidesFilename
+          && !views.viewsWithFilename().isEmpty()
+          && EngineErrors.isMissingFilenameColumn(e)) {
         hidesFilename = false;
       } else if (sampling && views.mayNeedFullScan(e)) {
         sampling = false;
@@ -89,17 +91,17 @@ final class QueryRun {
       notes.add(
           "read_csv with options or a list uses DuckDB's own reader, which guesses types from the first rows: use just the file name to have Millrace check every row");
     }
-    text.names().stream()
+    text.fileNames().stream()
         .map(inputs::excludedAnalysisResults)
         .forEach(results ->
             TableFiles.leftOutNote(results, "an analysis wrote it: specify the file to read it")
                 .ifPresent(notes::add));
     engine.execute("BEGIN");
     for (StoredName name : text.rawParquet()) {
-      views.requireCurrentFiles(name, inputs.selected(name), inputs.all());
+      views.requireCurrentFiles(name, inputs.findFiles(name), inputs.all());
     }
     for (StoredName name : text.tables()) {
-      views.create(name, inputs.of(name), inputs.all(), text.mentionsFilename());
+      views.create(name, inputs.requireFiles(name), inputs.all(), text.mentionsFilename());
     }
     if (!hidesFilename) {
       notes.add("* includes the column filename, because the query takes it from a subquery");
@@ -115,7 +117,7 @@ final class QueryRun {
   /// subquery.
   private String plan(String statement) throws IOException {
     String plan =
-        engine.pairs("EXPLAIN" + statement.substring("explain".length())).stream()
+        engine.queryPairs("EXPLAIN" + statement.substring("explain".length())).stream()
             .map(Map.Entry::getValue)
             .collect(joining("\n"));
     if (plan.length() >= Engine.MAX_CHARS) {

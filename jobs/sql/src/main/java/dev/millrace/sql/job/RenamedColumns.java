@@ -41,7 +41,7 @@ final class RenamedColumns {
   void addFields(List<String> written) {
     Set<String> taken = new HashSet<>();
     for (String nameInFile : written) {
-      String name = unique(nameInFile, taken);
+      String name = claimUniqueName(nameInFile, taken);
       if (!name.equals(nameInFile)) {
         fields.put(nameInFile, name);
       }
@@ -49,7 +49,7 @@ final class RenamedColumns {
   }
 
   /// Returns the name that a reader gives to a column, and adds it to `taken` in lower case.
-  static String unique(String written, Set<String> taken) {
+  static String claimUniqueName(String written, Set<String> taken) {
     String name = written;
     for (int i = 1; !taken.add(name.toLowerCase(Locale.ROOT)); i++) {
       name = written + "_" + i;

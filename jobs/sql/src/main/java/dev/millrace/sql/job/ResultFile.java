@@ -46,7 +46,7 @@ final class ResultFile {
             .collect(joining(", "));
     String limit =
         query.format() == ResultFormat.TABLE
-            ? " LIMIT " + (ResultTable.mostRows(columns.size()) + 1)
+            ? " LIMIT " + (ResultTable.maxRows(columns.size()) + 1)
             : "";
     engine.execute(
         "COPY (SELECT %s FROM %s%s) TO '%s' (%s)".formatted(cells, rows, limit, PATH, options()));

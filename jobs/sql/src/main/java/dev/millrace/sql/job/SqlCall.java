@@ -41,17 +41,17 @@ record SqlCall(Query query, QueryText text, Optional<Subprocess.Runner> runner) 
   }
 
   @Override
-  public int mostInputs() {
+  public int maxInputs() {
     return MAX_INPUTS;
   }
 
   @Override
   public boolean repeatable() {
-    return text.repeatable();
+    return text.isRepeatable();
   }
 
   @Override
-  public List<String> notLimited() {
+  public List<String> unenforcedLimits() {
     return runner.map(Subprocess.Runner::notLimited).orElse(List.of());
   }
 
@@ -63,9 +63,9 @@ record SqlCall(Query query, QueryText text, Optional<Subprocess.Runner> runner) 
   @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
     Check.that(
-        input.segments().size() == context.inputs(),
+        input.segments().size() == context.inputCount(),
         "a query with a part of its %d inputs",
-        context.inputs());
+        context.inputCount());
     Subprocess.Runner sandbox = runner.orElseThrow();
     var inputs = new QueryInputs(input, context::check);
     boolean small = input.sizeBytes() <= SMALL_BYTES && context.limitFactor() == 1;

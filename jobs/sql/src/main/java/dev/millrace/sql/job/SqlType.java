@@ -95,7 +95,7 @@ record SqlType(String kind, Map<String, SqlType> children) {
     return arguments;
   }
 
-  static List<String> child(List<String> path, String name) {
+  static List<String> childPath(List<String> path, String name) {
     return Stream.concat(path.stream(), Stream.of(name.toLowerCase(Locale.ROOT))).toList();
   }
 
@@ -113,8 +113,8 @@ record SqlType(String kind, Map<String, SqlType> children) {
 
   private void addKinds(List<String> path, Map<List<String>, String> kinds) {
     children.forEach((name, type) -> {
-      kinds.put(child(path, name), type.kind);
-      type.addKinds(child(path, name), kinds);
+      kinds.put(childPath(path, name), type.kind);
+      type.addKinds(childPath(path, name), kinds);
     });
   }
 
@@ -124,23 +124,25 @@ record SqlType(String kind, Map<String, SqlType> children) {
     return joined((name, type) ->
         SqlQuotes.string(name)
             + ": "
-            + SqlQuotes.string(type.sql(child(List.of(), name), textPaths)));
+            + SqlQuotes.string(type.sql(childPath(List.of(), name), textPaths)));
   }
 
   private String sql(List<String> path, Set<List<String>> textPaths) {
     return switch (kind) {
-      case LIST -> joined((name, item) -> item.sql(child(path, name), textPaths)) + "[]";
+      case LIST -> joined((name, item) -> item.sql(childPath(path, name), textPaths)) + "[]";
       case MAP ->
           "MAP(%s)"
               .formatted(
                   joined((_, entry) ->
-                      entry.joined(
-                          (name, type) -> type.sql(child(child(path, ITEM), name), textPaths))));
+                      entry.joined((name, type) ->
+                          type.sql(childPath(childPath(path, ITEM), name), textPaths))));
       case STRUCT ->
           "STRUCT(%s)"
               .formatted(
                   joined((name, type) ->
-                      SqlQuotes.identifier(name) + " " + type.sql(child(path, name), textPaths)));
+                      SqlQuotes.identifier(name)
+                          + " "
+                          + type.sql(childPath(path, name), textPaths)));
       default -> textPaths.contains(path) ? "VARCHAR" : kind;
     };
   }
@@ -149,21 +151,21 @@ record SqlType(String kind, Map<String, SqlType> children) {
   String selectList(Rewrite rewrite) {
     return joined((name, type) -> {
       String column = SqlQuotes.identifier(name);
-      return type.rewritten(child(List.of(), name), column, rewrite) + " AS " + column;
+      return type.rewritten(childPath(List.of(), name), column, rewrite) + " AS " + column;
     });
   }
 
   /// Returns an expression for a value of this type, with `rewrite` applied to the value or,
   /// recursively, to its children.
   String rewritten(List<String> path, String value, Rewrite rewrite) {
-    String whole = rewrite.apply(path, this, value);
-    if (!whole.equals(value)) {
-      return whole;
+    String replacement = rewrite.apply(path, this, value);
+    if (!replacement.equals(value)) {
+      return replacement;
     }
     var changes = new StringJoiner(", ");
     children.forEach((name, type) -> {
       String before = member(value, name, path.size());
-      String after = type.rewritten(child(path, name), before, rewrite);
+      String after = type.rewritten(childPath(path, name), before, rewrite);
       if (!after.equals(before)) {
         changes.add(
             (kind.equals(STRUCT) ? SqlQuotes.identifier(name) + " := " : "lambda " + before + ": ")
@@ -183,11 +185,12 @@ record SqlType(String kind, Map<String, SqlType> children) {
 
   /// Returns a SQL condition that is true if a row of this type has a value at `path` that
   /// satisfies `test`.
-  String has(List<String> path, UnaryOperator<String> test) {
-    return has(path, 0, "", test);
+  String anyValueCondition(List<String> path, UnaryOperator<String> test) {
+    return anyValueCondition(path, 0, "", test);
   }
 
-  private String has(List<String> path, int depth, String value, UnaryOperator<String> test) {
+  private String anyValueCondition(
+      List<String> path, int depth, String value, UnaryOperator<String> test) {
     if (depth == path.size()) {
       return test.apply(value);
     }
@@ -198,7 +201,7 @@ record SqlType(String kind, Map<String, SqlType> children) {
             .orElseThrow();
     String inner =
         depth == 0 ? SqlQuotes.identifier(next.getKey()) : member(value, next.getKey(), depth);
-    String condition = next.getValue().has(path, depth + 1, inner, test);
+    String condition = next.getValue().anyValueCondition(path, depth + 1, inner, test);
     return kind.equals(STRUCT)
         ? condition
         : "len(list_filter(%s, lambda %s: %s)) > 0"

@@ -41,7 +41,7 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
 
   /// Matches the transaction logs of Iceberg, Hudi and Spark streaming, which determine a table's
   /// current files.
-  private static final Pattern OTHER_LOG =
+  private static final Pattern UNSUPPORTED_LOG =
       Pattern.compile(
           "(?s).*/(?:metadata/[^/]*\\.metadata\\.json|\\.hoodie/.*|_spark_metadata/.*)");
 
@@ -62,7 +62,7 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
         return files;
       }
       for (Source file : files) {
-        if (OTHER_LOG.matcher(file.name()).matches()) {
+        if (UNSUPPORTED_LOG.matcher(file.name()).matches()) {
           throw DeltaLog.unreadable(file.name(), "it is part of a table's transaction log");
         }
       }
@@ -70,7 +70,9 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
     files.removeIf(file -> MARKER.matcher(file.name()).matches());
     List<String> temporary =
         leaveOut(
-            files, file -> name.findsTemporary(file.name()), "the name is hidden or temporary");
+            files,
+            file -> name.matchesTemporaryFile(file.name()),
+            "the name is hidden or temporary");
     leaveOut(files, file -> file.sizeBytes() == 0, "it is empty");
     if (!files.stream().allMatch(this::isDocument)) {
       leaveOut(files, this::isDocument, "it is not a table");
@@ -114,7 +116,7 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
   /// set of columns.
   ///
   /// @param columns the column names of each file, keyed by its label
-  void requireAlike(Map<String, ? extends Collection<String>> columns) {
+  void requireSimilarColumns(Map<String, ? extends Collection<String>> columns) {
     Map<String, Set<String>> keys = new LinkedHashMap<>();
     columns.forEach((label, names) ->
         keys.put(label, names.stream().map(it -> it.toLowerCase(Locale.ROOT)).collect(toSet())));
@@ -126,15 +128,15 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
             Comparator.comparing(
                     (Map.Entry<String, Set<String>> it) -> counts.getOrDefault(it.getValue(), 0L))
                 .thenComparingInt(it -> it.getValue().size()))
-        .ifPresent(usual ->
+        .ifPresent(mostCommon ->
             keys.forEach((label, names) -> {
-              long common = names.stream().filter(usual.getValue()::contains).count();
-              if (common * 2 <= Math.min(names.size(), usual.getValue().size())
+              long common = names.stream().filter(mostCommon.getValue()::contains).count();
+              if (common * 2 <= Math.min(names.size(), mostCommon.getValue().size())
                   && !isAnswered(label, "keep")) {
                 throw new UnreadableTableException(
                     label,
                     "its columns differ from those of "
-                        + usual.getKey()
+                        + mostCommon.getKey()
                         + ", so it may be a different table",
                     "select files with a pattern, or %s or file=keep (combine all files)"
                         .formatted(skipAdvice(label)));

@@ -21,17 +21,17 @@ record TablePart(String file, String select, Set<String> doubted) {
   static <T> List<List<T>> groups(Map<Map<List<String>, String>, List<T>> files) {
     List<Map<List<String>, String>> kinds = new ArrayList<>();
     List<List<T>> groups = new ArrayList<>();
-    files.forEach((own, alike) -> {
+    files.forEach((fileKinds, filesWithKinds) -> {
       int at = 0;
-      while (at < groups.size() && !agree(own, kinds.get(at))) {
+      while (at < groups.size() && !agree(fileKinds, kinds.get(at))) {
         at++;
       }
       if (at == groups.size()) {
         kinds.add(new HashMap<>());
         groups.add(new ArrayList<>());
       }
-      kinds.get(at).putAll(own);
-      groups.get(at).addAll(alike);
+      kinds.get(at).putAll(fileKinds);
+      groups.get(at).addAll(filesWithKinds);
     });
     return groups;
   }

@@ -35,7 +35,7 @@ final class TableViews {
 
   /// The name of an internal column that holds the path of each row's file. The finished views
   /// exclude it.
-  private static final String PATH = "$path";
+  private static final String PATH_COLUMN = "$path";
 
   private final Engine engine;
   private final Answers answers;
@@ -71,25 +71,26 @@ final class TableViews {
     List<Source> files = tableFiles.dataFiles(found, delta);
     var folders =
         new FolderColumns(
-            files.stream().map(it -> StoredName.path(it.name())).toList(), delta.partitions());
+            files.stream().map(it -> StoredName.enginePath(it.name())).toList(),
+            delta.partitionColumnTypes());
     Optional<String> path =
         wantsFilename || !folders.isEmpty() || files.isEmpty()
-            ? Optional.of(PATH)
+            ? Optional.of(PATH_COLUMN)
             : Optional.empty();
     String rows =
         files.isEmpty()
-            ? delta.withoutRows("NULL::VARCHAR AS " + SqlQuotes.identifier(PATH))
+            ? delta.emptyQuery("NULL::VARCHAR AS " + SqlQuotes.identifier(PATH_COLUMN))
             : delta.withMissingColumns(
                 union(tableFiles, files, path, delta.isOneTable(files)), engine);
     if (path.isPresent()) {
-      String quoted = SqlQuotes.identifier(PATH);
+      String quoted = SqlQuotes.identifier(PATH_COLUMN);
       Set<String> taken =
           engine.describe("(" + rows + ")").stream()
               .map(column -> column.name().toLowerCase(Locale.ROOT))
               .collect(toSet());
       var cells = new StringJoiner(", ").add("* EXCLUDE (" + quoted + ")");
       folders
-          .cells(quoted, taken, note -> tableNotes.add(name.text() + ": " + note))
+          .selectItems(quoted, taken, note -> tableNotes.add(name.text() + ": " + note))
           .forEach(cells::add);
       if (wantsFilename && !taken.contains("filename")) {
         withFilename.add(name.text());
@@ -120,16 +121,18 @@ final class TableViews {
     }
   }
 
-  /// The expression that turns a [StoredName#path] back into the name that the user knows.
+  /// The expression that turns a [StoredName#enginePath] back into the name that the user knows.
   private static String label(StoredName name, String path) {
     if (name.local()) {
       return "%s || substr(%s, length(%s) + 1)"
           .formatted(
               SqlQuotes.string(name.folder()),
               path,
-              SqlQuotes.string(StoredName.path(name.folder())));
+              SqlQuotes.string(StoredName.enginePath(name.folder())));
     }
-    return name.meansInputs() ? "replace(%s, '%s', '')".formatted(path, StoredName.RELATIVE) : path;
+    return name.isInputsPlaceholder()
+        ? "replace(%s, '%s', '')".formatted(path, StoredName.RELATIVE)
+        : path;
   }
 
   /// The statements of a query, adapted to the columns of the views.
@@ -146,7 +149,7 @@ final class TableViews {
   }
 
   /// The names of the views to which a `filename` column was added.
-  Set<String> withFilename() {
+  Set<String> viewsWithFilename() {
     return withFilename;
   }
 
@@ -158,9 +161,9 @@ final class TableViews {
 
   /// Returns the query for the rows of all files, which may have different formats.
   ///
-  /// @param listed whether a Delta log confirms that the files form one table
+  /// @param confirmedByDeltaLog whether a Delta log confirms that the files form one table
   private String union(
-      TableFiles tableFiles, List<Source> files, Optional<String> path, boolean listed)
+      TableFiles tableFiles, List<Source> files, Optional<String> path, boolean confirmedByDeltaLog)
       throws IOException {
     Map<FileFormat, List<Source>> byFormat = files.stream().collect(groupingBy(FileFormat::of));
     Map<String, Collection<String>> columns = new LinkedHashMap<>();
@@ -179,8 +182,8 @@ final class TableViews {
     renamings.add(renamed);
     var parquet = new ParquetTable(engine, tableFiles, renamed);
     columns.putAll(parquet.add(byFormat.getOrDefault(FileFormat.PARQUET, List.of())));
-    if (!listed) {
-      tableFiles.requireAlike(columns);
+    if (!confirmedByDeltaLog) {
+      tableFiles.requireSimilarColumns(columns);
       tableFiles.requireNoCopies(files);
     }
 
@@ -222,7 +225,7 @@ final class TableViews {
 
   /// Builds a call to one of DuckDB's reader functions. Hive partitioning is off, so that folder
   /// names never override a column.
-  static String call(
+  static String readerCall(
       String reader, Collection<String> paths, Optional<String> pathColumn, String options) {
     return "%s(%s, hive_partitioning = false, union_by_name = %s%s%s)"
         .formatted(

@@ -41,7 +41,7 @@ final class TypeUnion {
 
   /// From this magnitude on, every FLOAT is an integer, and its shortest decimal form may be a
   /// different integer.
-  private static final int FLOAT_INTEGERS = 1 << 24;
+  private static final int FLOAT_EXACT_INTEGER_LIMIT = 1 << 24;
 
   private static final Set<String> NESTED =
       Set.of(SqlType.LIST, SqlType.MAP, SqlType.STRUCT, "JSON");
@@ -139,7 +139,7 @@ final class TypeUnion {
     List<Member> others =
         members.stream().filter(it -> !it.kinds().getOrDefault(path, TEXT).equals(TEXT)).toList();
     if (!kind.equals(TEXT)
-        || anyValueMatches(some, path, value -> "NOT " + CsvTable.isMissing(value))
+        || anyValueMatches(some, path, value -> "NOT " + CsvTable.missingValueCondition(value))
         || !anyValueMatches(others, path, value -> value + " IS NOT NULL")) {
       return false;
     }
@@ -156,8 +156,9 @@ final class TypeUnion {
     for (Member member : some) {
       String query =
           "SELECT '', '' FROM (%s) WHERE %s LIMIT 1"
-              .formatted(member.part().select(), member.rows().has(path, test));
-      if (member.part().doubted().contains(path.getFirst()) || !engine.pairs(query).isEmpty()) {
+              .formatted(member.part().select(), member.rows().anyValueCondition(path, test));
+      if (member.part().doubted().contains(path.getFirst())
+          || !engine.queryPairs(query).isEmpty()) {
         return true;
       }
     }
@@ -194,15 +195,15 @@ final class TypeUnion {
     if (kinds.stream().allMatch(it -> isNumber(it) || it.equals("BOOLEAN"))) {
       return commonNumericType(path, byKind);
     }
-    boolean quoted =
+    boolean textsAreNumbers =
         choice != TypeConflict.Choice.TEXT
             && kinds.stream().allMatch(it -> isNumber(it) || it.equals(TEXT))
             && hasOnly(byKind, path, "-?(0|[1-9]\\d{0,14})(\\.\\d+)?");
-    if (!quoted) {
+    if (!textsAreNumbers) {
       return TEXT;
     }
-    String ofTexts = hasOnly(byKind, path, "-?\\d+") ? "BIGINT" : "DOUBLE";
-    return widest(kinds.stream().map(it -> it.equals(TEXT) ? ofTexts : it).toList());
+    String typeOfTexts = hasOnly(byKind, path, "-?\\d+") ? "BIGINT" : "DOUBLE";
+    return widest(kinds.stream().map(it -> it.equals(TEXT) ? typeOfTexts : it).toList());
   }
 
   private String commonTimeType(List<String> path, Map<String, List<Member>> byKind)
@@ -249,7 +250,7 @@ final class TypeUnion {
         path,
         value ->
             "NOT (regexp_full_match(%s, '%s') OR %s)"
-                .formatted(value, pattern, CsvTable.isMissing(value)));
+                .formatted(value, pattern, CsvTable.missingValueCondition(value)));
   }
 
   private String commonNumericType(List<String> path, Map<String, List<Member>> byKind)
@@ -258,7 +259,7 @@ final class TypeUnion {
     for (var some : byKind.entrySet()) {
       if (choice != TypeConflict.Choice.ASK
           && anyValueMatches(
-              some.getValue(), path, value -> changes(value, some.getKey(), widest))) {
+              some.getValue(), path, value -> isLossyCast(value, some.getKey(), widest))) {
         return choice == TypeConflict.Choice.TEXT ? TEXT : "DOUBLE";
       }
     }
@@ -274,7 +275,7 @@ final class TypeUnion {
             .map(kind -> "NULL::" + kind)
             .collect(joining(", "));
     return engine
-        .pairs("SELECT typeof([" + values + "][1]), ''")
+        .queryPairs("SELECT typeof([" + values + "][1]), ''")
         .getFirst()
         .getKey()
         .replace("FLOAT", "DOUBLE");
@@ -303,7 +304,8 @@ final class TypeUnion {
       return "to_json(" + value + ")";
     }
     if (kind.equals(TEXT)) {
-      String number = "CASE WHEN NOT %s THEN %s END".formatted(CsvTable.isMissing(value), cast);
+      String number =
+          "CASE WHEN NOT %s THEN %s END".formatted(CsvTable.missingValueCondition(value), cast);
       return asks
           ? TablePart.valueOrQuestion(
               value + " IS NOT NULL", question.apply(TypeConflict.QUOTED), number)
@@ -319,7 +321,7 @@ final class TypeUnion {
     }
     return asks && isNumber(target)
         ? TablePart.valueOrQuestion(
-            changes(value, kind, target), question.apply(TypeConflict.DIGITS), cast)
+            isLossyCast(value, kind, target), question.apply(TypeConflict.DIGITS), cast)
         : cast;
   }
 
@@ -327,7 +329,7 @@ final class TypeUnion {
     if (target.equals("DOUBLE") && kind.equals("FLOAT")) {
       // A plain cast would turn 36.6 into 36.599998, which fails the test `>= 36.6`.
       return "if(abs(%1$s) < %2$s, %1$s::VARCHAR::DOUBLE, %1$s::DOUBLE)"
-          .formatted(value, FLOAT_INTEGERS);
+          .formatted(value, FLOAT_EXACT_INTEGER_LIMIT);
     }
     if (target.equals("DOUBLE") && kind.startsWith("DECIMAL")) {
       return value + "::VARCHAR::DOUBLE"; // a plain cast may miss the nearest DOUBLE
@@ -343,7 +345,7 @@ final class TypeUnion {
   /// Returns a SQL condition that is true if a number does not survive a round-trip cast. A decimal
   /// is converted back through its text, because DOUBLE holds 0.1 only as the nearest binary
   /// fraction.
-  private static String changes(String value, String kind, String target) {
+  private static String isLossyCast(String value, String kind, String target) {
     return kind.startsWith("DECIMAL")
         ? "try_cast(try_cast(%1$s::VARCHAR AS %2$s)::VARCHAR AS %3$s) IS DISTINCT FROM %1$s"
             .formatted(value, target, kind)

@@ -43,7 +43,7 @@ final class ArrowDurationsFuzzTest extends FuzzTarget {
         ByteBuffer.allocate(key.length + 2 + value.length + 8).order(ByteOrder.LITTLE_ENDIAN);
     file.put(key).put((byte) (value.length | 0x80)).put((byte) (value.length >> 7)).put(value);
     file.putInt(file.position()).put("PAR1".getBytes(UTF_8));
-    return ArrowDurations.of(Source.of("a.parquet", file.array()));
+    return ArrowDurations.unitsPerSecondByPath(Source.of("a.parquet", file.array()));
   }
 
   @Override

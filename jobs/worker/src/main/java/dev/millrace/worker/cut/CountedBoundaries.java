@@ -31,7 +31,7 @@ final class CountedBoundaries implements RecordBoundaries {
 
   /// Always true, because [#skip] has already found the first line of a record.
   @Override
-  public boolean begins(InputBytes input, long line) {
+  public boolean recordBeginsAt(InputBytes input, long line) {
     return true;
   }
 
@@ -39,7 +39,9 @@ final class CountedBoundaries implements RecordBoundaries {
   public long skip(InputBytes input, long line) {
     long next = line;
     long first =
-        linePrefix.isPresent() ? linesBefore(input, linePrefix.get().length(input)) : headerLines;
+        linePrefix.isPresent()
+            ? linesBefore(input, linePrefix.get().headerLength(input))
+            : headerLines;
     for (int n = Math.floorMod(first - linesBefore(input, line), recordLines); n > 0; n--) {
       next = input.lineEnd(next);
     }
@@ -47,17 +49,18 @@ final class CountedBoundaries implements RecordBoundaries {
   }
 
   private long linesBefore(InputBytes input, long position) {
-    NavigableMap<Long, Long> known =
-        counts.computeIfAbsent(input.number(), _ -> new ConcurrentSkipListMap<>(Map.of(0L, 0L)));
+    NavigableMap<Long, Long> lineCounts =
+        counts.computeIfAbsent(
+            input.inputIndex(), _ -> new ConcurrentSkipListMap<>(Map.of(0L, 0L)));
     while (true) { // No lock: a task that waits for its slot must not hold up the others.
-      Map.Entry<Long, Long> last = Objects.requireNonNull(known.floorEntry(position));
+      Map.Entry<Long, Long> last = Objects.requireNonNull(lineCounts.floorEntry(position));
       long to = Math.min(position, last.getKey() + STEP_BYTES);
       long[] lines = {last.getValue()};
       input.scan(last.getKey(), to, (bytes, n) -> lines[0] += ByteSearch.count(bytes, n, '\n'));
       if (to == position) {
         return lines[0];
       }
-      known.put(to, lines[0]);
+      lineCounts.put(to, lines[0]);
     }
   }
 }

@@ -34,17 +34,17 @@ final class CsvBoundaries {
   /// Moves both ends of a segment (a task's byte range of one input) forward to row boundaries.
   ///
   /// @throws MillraceException BAD_INPUT when the boundaries contradict each other
-  static Rows move(Segment segment, InputBytes input) {
-    long from = next(input, segment.offset()).position();
-    Boundary to = next(input, segment.offset() + segment.lengthBytes());
+  static Rows alignToRows(Segment segment, InputBytes input) {
+    long from = nextBoundary(input, segment.offset()).position();
+    Boundary to = nextBoundary(input, segment.offset() + segment.lengthBytes());
     if (to.position() < from) {
-      throw noRow(input.label(), to.position());
+      throw rowBoundaryError(input.label(), to.position());
     }
     return new Rows(
         new Segment(segment.input(), segment.label(), from, to.position() - from), to.certain());
   }
 
-  static MillraceException noRow(String label, long position) {
+  static MillraceException rowBoundaryError(String label, long position) {
     return new MillraceException(
         ErrorCode.BAD_INPUT,
         "%s: at byte %s a row of CSV is longer than %s, or a quote is not closed: add --split whole, or --split lines if each line is a row"
@@ -54,7 +54,7 @@ final class CsvBoundaries {
                 ByteUnits.format(MAX_ROW_BYTES)));
   }
 
-  private static Boundary next(InputBytes input, long position) {
+  private static Boundary nextBoundary(InputBytes input, long position) {
     if (position == 0 || input.endsAt(position)) {
       return new Boundary(position, true);
     }
@@ -67,8 +67,8 @@ final class CsvBoundaries {
       while (input.at(from) == '"' || input.at(from) == ' ') {
         from++;
       }
-      CsvScanner inside = CsvScanner.within(true);
-      CsvScanner outside = CsvScanner.within(false);
+      CsvScanner inside = CsvScanner.midRow(true);
+      CsvScanner outside = CsvScanner.midRow(false);
       input.scan(
           from,
           line,
@@ -83,7 +83,7 @@ final class CsvBoundaries {
         return rowFrom(input, line, inside.plausible() ? inside : outside, false);
       }
     }
-    CsvScanner fromStart = CsvScanner.atRow();
+    CsvScanner fromStart = CsvScanner.atRowStart();
     input.scan(0, line, fromStart::scan);
     return rowFrom(input, line, fromStart, true);
   }

@@ -36,14 +36,14 @@ final class CsvScanner {
   }
 
   /// Makes a scanner at the beginning of a row, which may have a byte order mark.
-  static CsvScanner atRow() {
+  static CsvScanner atRowStart() {
     CsvScanner scanner = new CsvScanner(State.CELL_START);
     scanner.markBytes = 0;
     return scanner;
   }
 
   /// Creates a scanner in the middle of a row. The next byte must not be a quote or a space.
-  static CsvScanner within(boolean quoted) {
+  static CsvScanner midRow(boolean quoted) {
     return new CsvScanner(quoted ? State.QUOTED : State.PLAIN);
   }
 

@@ -22,7 +22,7 @@ final class FastqBoundaries implements RecordBoundaries {
   private static final Pattern AFTER_NAME = Pattern.compile("(/[12])?\\s.*", Pattern.DOTALL);
 
   @Override
-  public boolean begins(InputBytes input, long line) {
+  public boolean recordBeginsAt(InputBytes input, long line) {
     return isRead(input, line) && !isSecondOfPair(input, line);
   }
 
@@ -36,14 +36,14 @@ final class FastqBoundaries implements RecordBoundaries {
       return false;
     }
     long qualities = input.lineEnd(plus);
-    boolean bare = input.at(plus + 1) == '\n' || input.at(plus + 1) == '\r';
+    boolean plusAlone = input.at(plus + 1) == '\n' || input.at(plus + 1) == '\r';
     long end = input.lineEnd(qualities);
     // If qualities are wrapped over several lines, one may begin with `@` and another with `+`,
     // like a name and its repetition. Wrapped lines are equally long, so require the name and
     // sequence lines to differ in length.
-    boolean repeats =
+    boolean plusRepeatsName =
         sequence - name != plus - sequence && name(input, plus).equals(name(input, name));
-    return (bare || repeats)
+    return (plusAlone || plusRepeatsName)
         && end - qualities == plus - sequence
         && (input.at(end) == '@' || input.at(end) == InputBytes.END);
   }

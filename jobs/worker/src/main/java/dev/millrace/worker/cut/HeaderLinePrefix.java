@@ -84,13 +84,13 @@ public final class HeaderLinePrefix {
   /// Returns boundaries that allow an input to be split only before lines without the prefix.
   /// Otherwise a task's input could begin with such a line, which would look like part of the
   /// header.
-  RecordBoundaries unmarkedLines() {
+  RecordBoundaries nonHeaderLineBoundaries() {
     return (input, line) -> !input.startsWith(line, prefixBytes);
   }
 
   /// Returns the length in bytes of an input's header: its leading lines that begin with the
   /// prefix.
-  int length(InputBytes input) {
+  int headerLength(InputBytes input) {
     long end = 0;
     long line =
         input.startsWith(0, BYTE_ORDER_MARK.getBytes(ISO_8859_1)) ? BYTE_ORDER_MARK.length() : 0;

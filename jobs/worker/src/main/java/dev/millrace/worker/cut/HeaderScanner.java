@@ -10,7 +10,7 @@ public final class HeaderScanner {
   /// The longest header.
   public static final int MAX_BYTES = (int) ByteUnits.MIB;
 
-  private final CsvScanner rows = CsvScanner.atRow();
+  private final CsvScanner rows = CsvScanner.atRowStart();
   private final boolean csv;
   private int linesLeft;
 
@@ -31,7 +31,7 @@ public final class HeaderScanner {
   }
 
   /// The length of the header of an input.
-  int length(InputBytes input) {
+  int headerLength(InputBytes input) {
     int length = 0;
     while (!ended() && input.at(length) != InputBytes.END) {
       if (length == MAX_BYTES) {

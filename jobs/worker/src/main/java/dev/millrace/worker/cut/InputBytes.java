@@ -29,7 +29,7 @@ public final class InputBytes {
   }
 
   /// Returns the input's index among the job's inputs.
-  int number() {
+  int inputIndex() {
     return segment.input();
   }
 
@@ -71,7 +71,7 @@ public final class InputBytes {
   }
 
   /// The position after the next `value`, or the end of the input.
-  long after(char value, long from) {
+  long positionAfter(char value, long from) {
     long position = from;
     while (load(position)) {
       int found = ByteSearch.indexOf(buffer, (int) (position - start), filled, value);
@@ -85,7 +85,7 @@ public final class InputBytes {
 
   /// Returns the position just after the line feed of the line that contains `position`.
   long lineEnd(long position) {
-    return after('\n', position);
+    return positionAfter('\n', position);
   }
 
   /// The beginning of the line before the one that begins at `line`; 0 for the first line.

@@ -138,11 +138,12 @@ public final class InputCutter {
     InputKind kind = kind(segment, bytes);
     InputSlice slice = slice(segment, bytes, kind);
     if (segment.offset() == 0) {
-      kindToReport(segment, slice, bytes).ifPresent(found -> context.add(found.counter(), 1));
+      kindToReport(segment, slice, bytes)
+          .ifPresent(found -> context.addToCounter(found.counterName(), 1));
       if (kind == InputKind.CSV
           && !bytes.endsAt(slice.segment().lengthBytes())
           && KindDetector.escapesQuotes(bytes)) {
-        context.add(RunNotes.ESCAPED_QUOTES, 1);
+        context.addToCounter(RunNotes.ESCAPED_QUOTES, 1);
       }
     }
     return slice;
@@ -150,19 +151,20 @@ public final class InputCutter {
 
   /// Returns the prefix that identifies header lines in a command's output under `--header-prefix`.
   /// If the input is SAM, or binary data such as BAM, the prefix `@` matches only SAM header lines.
-  public HeaderLinePrefix outputMark(PieceInput input, Segment segment, TaskContext context) {
+  public HeaderLinePrefix outputHeaderPrefix(
+      PieceInput input, Segment segment, TaskContext context) {
     HeaderLinePrefix given = linePrefix.orElseThrow();
     if (!given.prefix().equals(HeaderLinePrefix.SAM.prefix())) {
       return given;
     }
     InputKind kind = KindDetector.of(new InputBytes(input, segment, context.buffer()), false);
-    return kind == InputKind.SAM || !kind.text() ? HeaderLinePrefix.SAM : given;
+    return kind == InputKind.SAM || !kind.isText() ? HeaderLinePrefix.SAM : given;
   }
 
   private InputKind kind(Segment segment, InputBytes bytes) {
     boolean rowsMatter = cut.headerLines() > 0 || !bytes.endsAt(segment.lengthBytes());
     InputKind found = KindDetector.of(bytes, rowsMatter);
-    if (!found.text()) {
+    if (!found.isText()) {
       return found;
     }
     return switch (cut.unit()) {
@@ -177,29 +179,29 @@ public final class InputCutter {
   private InputSlice slice(Segment segment, InputBytes bytes, InputKind kind) {
     return switch (kind) {
       case LINES ->
-          alignedPortion(
+          alignedSlice(
               segment,
               bytes,
               kind,
               cut.unit() == Cut.Unit.RECORDS ? records : RecordBoundaries.LINES);
-      case FASTA -> alignedPortion(segment, bytes, kind, FASTA);
-      case FASTQ -> alignedPortion(segment, bytes, kind, FASTQ);
-      case SDF -> alignedPortion(segment, bytes, kind, SDF);
-      case VCF, SAM -> alignedPortion(segment, bytes, kind, RecordBoundaries.LINES);
+      case FASTA -> alignedSlice(segment, bytes, kind, FASTA);
+      case FASTQ -> alignedSlice(segment, bytes, kind, FASTQ);
+      case SDF -> alignedSlice(segment, bytes, kind, SDF);
+      case VCF, SAM -> alignedSlice(segment, bytes, kind, RecordBoundaries.LINES);
       case CSV -> rows(segment, bytes);
       case ONE_RECORD, DOCUMENT, WIDE_TEXT, COMPRESSED, ARCHIVE, BINARY ->
           uncut(segment, bytes, kind);
     };
   }
 
-  private InputSlice alignedPortion(
+  private InputSlice alignedSlice(
       Segment segment, InputBytes bytes, InputKind kind, RecordBoundaries boundaries) {
     return ofText(
         boundaries.alignToRecords(segment, bytes), bytes, Optional.of(kind), Optional.empty());
   }
 
   private InputSlice rows(Segment segment, InputBytes bytes) {
-    CsvBoundaries.Rows rows = CsvBoundaries.move(segment, bytes);
+    CsvBoundaries.Rows rows = CsvBoundaries.alignToRows(segment, bytes);
     Optional<RowCheck> rowCheck =
         rows.certain()
             ? Optional.empty()
@@ -211,28 +213,30 @@ public final class InputCutter {
       Segment records, InputBytes bytes, Optional<InputKind> kind, Optional<RowCheck> rowCheck) {
     Segment segment =
         linePrefix.isPresent() && cut.unit() != Cut.Unit.RECORDS
-            ? linePrefix.get().unmarkedLines().alignToRecords(records, bytes)
+            ? linePrefix.get().nonHeaderLineBoundaries().alignToRecords(records, bytes)
             : records;
     int header = headerBytes(segment, bytes, kind);
-    boolean headed = cut.headerLines() > 0 || header > 0;
+    boolean hasHeader = cut.headerLines() > 0 || header > 0;
     boolean hasRecords = segment.lengthBytes() > Math.max(0, header - segment.offset());
-    boolean onlyHeader = headed && segment.offset() == 0 && bytes.at(header) == InputBytes.END;
-    return new InputSlice(segment, header, kind, true, headed, hasRecords || onlyHeader, rowCheck);
+    boolean onlyHeader = hasHeader && segment.offset() == 0 && bytes.at(header) == InputBytes.END;
+    return new InputSlice(
+        segment, header, kind, true, hasHeader, hasRecords || onlyHeader, rowCheck);
   }
 
   private int headerBytes(Segment segment, InputBytes bytes, Optional<InputKind> kind) {
     if (linePrefix.isPresent()) {
-      return linePrefix.get().length(bytes);
+      return linePrefix.get().headerLength(bytes);
     }
     if (cut.headerLines() == 0) {
       return cut.unit() == Cut.Unit.AUTO
-          ? HeaderLinePrefix.ofFormat(bytes).map(format -> format.length(bytes)).orElse(0)
+          ? HeaderLinePrefix.ofFormat(bytes).map(format -> format.headerLength(bytes)).orElse(0)
           : 0;
     }
     Optional<HeaderLinePrefix> format = HeaderLinePrefix.ofFormat(bytes);
     int counted =
-        new HeaderScanner(cut.headerLines(), kind.equals(Optional.of(InputKind.CSV))).length(bytes);
-    if (segment.offset() > 0 && format.isPresent() && format.get().length(bytes) != counted) {
+        new HeaderScanner(cut.headerLines(), kind.equals(Optional.of(InputKind.CSV)))
+            .headerLength(bytes);
+    if (segment.offset() > 0 && format.isPresent() && format.get().headerLength(bytes) != counted) {
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
           "--header %s: the header of '%s' has a different number of lines: use %s instead"
@@ -246,7 +250,7 @@ public final class InputCutter {
     long length = segment.offset() > 0 ? 0 : bytes.sizeBytes();
     Segment all = new Segment(segment.input(), segment.label(), segment.offset(), length);
     return new InputSlice(
-        all, 0, Optional.of(kind), kind.text(), true, length > 0, Optional.empty());
+        all, 0, Optional.of(kind), kind.isText(), true, length > 0, Optional.empty());
   }
 
   /// Returns the input kind to report to the user. Only the task that has the input's first bytes
@@ -254,7 +258,7 @@ public final class InputCutter {
   /// requested.
   private Optional<InputKind> kindToReport(Segment segment, InputSlice slice, InputBytes bytes) {
     InputKind kind = slice.kind().orElseThrow();
-    if (!kind.text()) {
+    if (!kind.isText()) {
       return Optional.of(kind);
     } else if (bytes.endsAt(segment.lengthBytes())) {
       return Optional.empty();

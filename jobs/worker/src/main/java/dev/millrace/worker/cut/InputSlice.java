@@ -13,8 +13,8 @@ import java.util.Optional;
 /// @param kind the input's format, or empty if it wasn't detected
 /// @param lines whether the input consists of lines. If so, its last line needs a line feed before
 ///   another input follows
-/// @param alone whether the command must be run separately for this slice, instead of on several
-///   slices together
+/// @param needsOwnRun whether the command must be run separately for this slice, instead of on
+///   several slices together
 /// @param needsRun whether there is anything for the command to process
 /// @param check verifies the slice's end, if that isn't certain to be a record boundary
 public record InputSlice(
@@ -22,11 +22,11 @@ public record InputSlice(
     int headerBytes,
     Optional<InputKind> kind,
     boolean lines,
-    boolean alone,
+    boolean needsOwnRun,
     boolean needsRun,
     Optional<RowCheck> check) {
   /// Returns the prefix that marks header lines, if the input is VCF or SAM and has a header.
-  public Optional<HeaderLinePrefix> format() {
+  public Optional<HeaderLinePrefix> formatHeaderPrefix() {
     if (headerBytes == 0) {
       return Optional.empty();
     }
@@ -35,18 +35,19 @@ public record InputSlice(
   }
 
   /// Whether the input's first records are in an earlier slice.
-  public boolean continues() {
+  public boolean continuesEarlierSlice() {
     return segment.offset() > headerBytes;
   }
 
   /// Returns a slice that contains only the input's header, without any records.
   public InputSlice onlyHeader() {
     Segment header = new Segment(segment.input(), segment.label(), 0, headerBytes);
-    return new InputSlice(header, headerBytes, kind, lines, alone, needsRun, Optional.empty());
+    return new InputSlice(
+        header, headerBytes, kind, lines, needsOwnRun, needsRun, Optional.empty());
   }
 
   public InputSlice withoutHeader() {
-    return new InputSlice(segment, 0, kind, lines, alone, needsRun, check);
+    return new InputSlice(segment, 0, kind, lines, needsOwnRun, needsRun, check);
   }
 
   public boolean csv() {

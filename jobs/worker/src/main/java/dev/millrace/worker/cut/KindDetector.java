@@ -36,6 +36,7 @@ final class KindDetector {
       Pattern.compile(
           "(\\xef\\xbb\\xbf)?\\s*+(<\\?xml|(?i:<!doctype|<html)|[{\\[] *+\\r?\\n"
               + "|(\\{ *+\"|\\[ *+[{\\[\"])[^\\n]*[,{\\[] *+\\r?\\n)");
+
   private static final Pattern FASTA =
       Pattern.compile("(>[^\\n]*+\\n)++[A-Za-z*.-]++\\r?(\\n|\\z)");
   private static final Pattern FASTQ =
@@ -104,7 +105,7 @@ final class KindDetector {
   /// line breaks in values.
   static boolean escapesQuotes(InputBytes input) {
     byte[] head = input.copy(0, HEAD_BYTES);
-    CsvScanner scanner = CsvScanner.atRow();
+    CsvScanner scanner = CsvScanner.atRowStart();
     for (int i = 0; i < head.length; i++) {
       scanner.step(head[i]);
       if (scanner.malformed()) {
@@ -130,7 +131,7 @@ final class KindDetector {
   /// Whether the head is valid CSV with a line break in a cell, or most of its first rows have the
   /// same number of one separator.
   private static boolean isTable(byte[] head) {
-    CsvScanner scanner = CsvScanner.atRow();
+    CsvScanner scanner = CsvScanner.atRowStart();
     int[][] counts = new int[SEPARATORS.length()][ROWS];
     int rows = 0;
     boolean breaks = false;

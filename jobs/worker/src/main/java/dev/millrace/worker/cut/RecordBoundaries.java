@@ -14,7 +14,7 @@ public interface RecordBoundaries {
   /// Whether a record begins with this line.
   ///
   /// @param line the start position of a line other than the first
-  boolean begins(InputBytes input, long line);
+  boolean recordBeginsAt(InputBytes input, long line);
 
   /// Records end with a line that begins with `text`.
   static RecordBoundaries afterLine(String text) {
@@ -49,7 +49,7 @@ public interface RecordBoundaries {
       return position;
     }
     long line = skip(input, input.lineEnd(position - 1));
-    while (line < limit && input.at(line) != InputBytes.END && !begins(input, line)) {
+    while (line < limit && input.at(line) != InputBytes.END && !recordBeginsAt(input, line)) {
       line = input.lineEnd(line);
     }
     return line;

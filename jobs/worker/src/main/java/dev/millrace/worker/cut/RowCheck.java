@@ -5,7 +5,7 @@ import dev.millrace.program.Segment;
 /// Verifies that a task's range of a CSV file ends on a row boundary and not inside a quoted cell,
 /// using the bytes that are sent to the command anyway. Not thread-safe.
 public final class RowCheck {
-  private final CsvScanner scanner = CsvScanner.atRow();
+  private final CsvScanner scanner = CsvScanner.atRowStart();
   private final Segment segment;
   private final boolean guessed;
 
@@ -27,20 +27,20 @@ public final class RowCheck {
   public void end(InputBytes input) {
     long end = segment.offset() + segment.lengthBytes();
     if (scanner.quoted() && (!guessed || isClosedAfter(input, end))) {
-      throw CsvBoundaries.noRow(segment.label(), end);
+      throw CsvBoundaries.rowBoundaryError(segment.label(), end);
     }
   }
 
   private static boolean isClosedAfter(InputBytes input, long position) {
-    long after = input.after('"', position);
+    long after = input.positionAfter('"', position);
     while (input.at(after) == '"') {
-      after = input.after('"', after + 1);
+      after = input.positionAfter('"', after + 1);
     }
     int next = input.at(after);
     if (next == InputBytes.END) {
       return input.at(after - 1) == '"';
     }
-    CsvScanner cell = CsvScanner.within(true);
+    CsvScanner cell = CsvScanner.midRow(true);
     cell.scan(new byte[] {'"', (byte) next}, 2);
     return !cell.malformed();
   }

@@ -42,7 +42,7 @@ final class UnpackedInput implements PieceInput {
   private final TaskContext context;
   private final Map<Integer, Packed> packed = new LinkedHashMap<>();
   private final List<Segment> segments = new ArrayList<>();
-  private final byte[] skipped = new byte[Limits.FRAME_BYTES];
+  private final byte[] scratch = new byte[Limits.FRAME_BYTES];
   private Unpacker.Reader reader = (_, _, _) -> 0;
   private int openInputIndex = -1;
   private long position;
@@ -58,7 +58,7 @@ final class UnpackedInput implements PieceInput {
     this.context = context;
     input.willRead((measure ? 2 : 1) * input.sizeBytes());
     for (Segment stored : input.segments()) {
-      Optional<InputKind> kind = KindDetector.compression(new InputBytes(input, stored, skipped));
+      Optional<InputKind> kind = KindDetector.compression(new InputBytes(input, stored, scratch));
       if (kind.isEmpty()) {
         segments.add(stored);
       } else if (kind.get() == InputKind.COMPRESSED) {
@@ -127,7 +127,7 @@ final class UnpackedInput implements PieceInput {
       position = 0;
     }
     while (position < Math.min(to, compressed.sizeBytes)) {
-      next(compressed, skipped, 0, (int) Math.min(skipped.length, to - position));
+      next(compressed, scratch, 0, (int) Math.min(scratch.length, to - position));
     }
   }
 

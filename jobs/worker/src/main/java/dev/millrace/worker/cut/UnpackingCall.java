@@ -44,13 +44,13 @@ public record UnpackingCall(Call call, Unpacker unpacker) implements Call {
   }
 
   @Override
-  public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
+  public Optional<Bytes> stateForShiftedInputs(Bytes state, int indexShift) {
     if (!aggregates() || state.length() == 0) {
-      return call.stateForShiftedInputs(state, by);
+      return call.stateForShiftedInputs(state, indexShift);
     }
     Map<Integer, Long> sizes = new LinkedHashMap<>();
-    Bytes inner = read(state, (input, size) -> sizes.put(input + by, size));
-    return call.stateForShiftedInputs(inner, by).map(moved -> write(sizes, moved));
+    Bytes inner = read(state, (input, size) -> sizes.put(input + indexShift, size));
+    return call.stateForShiftedInputs(inner, indexShift).map(moved -> write(sizes, moved));
   }
 
   @Override
@@ -64,13 +64,13 @@ public record UnpackingCall(Call call, Unpacker unpacker) implements Call {
   }
 
   @Override
-  public int mostInputs() {
-    return call.mostInputs();
+  public int maxInputs() {
+    return call.maxInputs();
   }
 
   @Override
-  public List<String> notLimited() {
-    return call.notLimited();
+  public List<String> unenforcedLimits() {
+    return call.unenforcedLimits();
   }
 
   @Override

@@ -90,23 +90,23 @@ public final class CatalogTaskData implements TaskData {
   }
 
   @Override
-  public StoredVersion shipped(ObjectRef file) {
+  public StoredVersion additionalFile(ObjectRef file) {
     if (StepSnapshot.includes(order.job().program(), file)) {
       return JobSources.findFollowingMoves(node.catalog(), file, JobSources::input);
     }
     return WithFiles.include(order.job().program(), file)
-        ? JobSources.findFollowingMoves(node.catalog(), file, JobSources::with)
+        ? JobSources.findFollowingMoves(node.catalog(), file, JobSources::withFile)
         : JobSources.findFollowingMoves(node.catalog(), file, JobSources::shipped);
   }
 
   @Override
-  public ListPage listBound(ListRequest request) {
-    Job known = job;
-    if (known == null) {
-      known = node.catalog().query(new CatalogQuery.GetJob(order.job().job()));
-      job = known;
+  public ListPage listMounted(ListRequest request) {
+    Job cachedJob = job;
+    if (cachedJob == null) {
+      cachedJob = node.catalog().query(new CatalogQuery.GetJob(order.job().job()));
+      job = cachedJob;
     }
-    return StepSnapshot.list(node.catalog(), known, request);
+    return StepSnapshot.list(node.catalog(), cachedJob, request);
   }
 
   @Override
@@ -115,7 +115,7 @@ public final class CatalogTaskData implements TaskData {
   }
 
   @Override
-  public void keepLog(TaskLog log) {
+  public void storeLog(TaskLog log) {
     LogName name = LogName.of(order);
     VersionId version = new VersionId(node.ids().timeOrdered());
     Stored stored =

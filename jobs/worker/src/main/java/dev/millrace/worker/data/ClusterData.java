@@ -117,7 +117,7 @@ public final class ClusterData implements TaskData.Source {
 
   @Override
   public boolean isStored(ObjectRef version) {
-    return peers.callLeader(KeyCalls.STORED, version, KeyCalls.TIMEOUT) > 0;
+    return peers.callLeader(KeyCalls.IS_STORED, version, KeyCalls.TIMEOUT) > 0;
   }
 
   /// Asks the leader to delete chunks, because a worker isn't allowed to.
@@ -169,7 +169,7 @@ public final class ClusterData implements TaskData.Source {
     }
 
     @Override
-    public Bytes header(ChunkId chunk, RecoveryHeader recovery) {
+    public Bytes encryptRecoveryHeader(ChunkId chunk, RecoveryHeader recovery) {
       return RecoveryCodec.encrypt(keys.recovery(), chunk, recovery, random);
     }
 
@@ -235,12 +235,12 @@ public final class ClusterData implements TaskData.Source {
     }
 
     @Override
-    public StoredVersion shipped(ObjectRef file) {
+    public StoredVersion additionalFile(ObjectRef file) {
       return rememberKey(callLeaderWithPermit(KeyCalls.SHIPPED, permit(), file));
     }
 
     @Override
-    public ListPage listBound(ListRequest request) {
+    public ListPage listMounted(ListRequest request) {
       return callLeaderWithPermit(KeyCalls.LIST_BOUND, permit(), request);
     }
 
@@ -255,7 +255,7 @@ public final class ClusterData implements TaskData.Source {
     }
 
     @Override
-    public void keepLog(TaskLog log) {
+    public void storeLog(TaskLog log) {
       TaskKeys keys = callLeaderWithPermit(KeyCalls.BEGIN_LOG, permit(), Done.DONE);
       LogName name = LogName.of(order);
       WrappedKey only = keys.dataKeys().keySet().iterator().next();

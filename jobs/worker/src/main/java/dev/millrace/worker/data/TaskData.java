@@ -56,11 +56,11 @@ public interface TaskData {
 
   /// Looks up an additional file of the job: one that was shipped with the program, listed in
   /// `--with`, or mounted into a workflow step.
-  StoredVersion shipped(ObjectRef file);
+  StoredVersion additionalFile(ObjectRef file);
 
   /// Lists the files mounted into a workflow step, as they were when the step was accepted. The
   /// prefix must be inside a mounted folder.
-  ListPage listBound(ListRequest request);
+  ListPage listMounted(ListRequest request);
 
   /// A page of the job's recorded results, by stage and task.
   Page<TaskResult> resultsAfter(Optional<TaskId> after);
@@ -81,5 +81,5 @@ public interface TaskData {
   }
 
   /// Stores what the attempt wrote to standard error.
-  void keepLog(TaskLog log);
+  void storeLog(TaskLog log);
 }

@@ -53,13 +53,13 @@ public final class EachCall implements Call {
   }
 
   @Override
-  public int mostInputs() {
+  public int maxInputs() {
     return PublishFiles.FILES;
   }
 
   @Override
-  public List<String> notLimited() {
-    return call.notLimited();
+  public List<String> unenforcedLimits() {
+    return call.unenforcedLimits();
   }
 
   @Override
@@ -138,22 +138,23 @@ public final class EachCall implements Call {
 
   /// Runs a further stage, and those after it.
   private void runStage(
-      StagePlan plan, int number, Spool before, OutputStream output, TaskContext task)
+      StagePlan plan, int stageNumber, Spool previousOutput, OutputStream output, TaskContext task)
       throws IOException {
-    Stage stage = plan.after(number - 1, before.parts());
+    Stage stage = plan.nextStage(stageNumber - 1, previousOutput.parts());
     if (stage.last()) {
       for (int i = 0; i < stage.tasks(); i++) {
-        stage.run(i, before, output, new OneInputContext(task, "", i, List.of()));
+        stage.run(i, previousOutput, output, new OneInputContext(task, "", i, List.of()));
       }
       return;
     }
     try (Spool spool = Spool.open(scratch, task)) {
       for (int i = 0; i < stage.tasks(); i++) {
         OneInputContext context = new OneInputContext(task, "", i, List.of());
-        spool.endPart(result(number, 0, context, stage.run(i, before, spool, context)));
+        spool.endPart(
+            result(stageNumber, 0, context, stage.run(i, previousOutput, spool, context)));
       }
-      before.close();
-      runStage(plan, number + 1, spool, output, task);
+      previousOutput.close();
+      runStage(plan, stageNumber + 1, spool, output, task);
     }
   }
 

@@ -9,42 +9,43 @@ import java.util.List;
 /// Presents one whole input file of a task as if it were the job's only input, for `--each`.
 final class OneInput implements PieceInput {
   private final PieceInput piece;
-  private final Segment real;
-  private final List<Segment> shown;
+  private final Segment actualSegment;
+  private final List<Segment> presentedSegments;
 
-  OneInput(PieceInput piece, Segment real) {
+  OneInput(PieceInput piece, Segment actualSegment) {
     this.piece = piece;
-    this.real = real;
-    this.shown = List.of(new Segment(0, real.label(), 0, real.lengthBytes()));
+    this.actualSegment = actualSegment;
+    this.presentedSegments =
+        List.of(new Segment(0, actualSegment.label(), 0, actualSegment.lengthBytes()));
   }
 
   @Override
   public List<Segment> segments() {
-    return shown;
+    return presentedSegments;
   }
 
   @Override
   public long sizeBytes() {
-    return real.lengthBytes();
+    return actualSegment.lengthBytes();
   }
 
   @Override
   public int read(Segment segment, long position, byte[] target, int offset, int length) {
-    return piece.read(real, position, target, offset, length);
+    return piece.read(actualSegment, position, target, offset, length);
   }
 
   @Override
   public int readInput(Segment segment, long position, byte[] target, int offset, int length) {
-    return piece.readInput(real, position, target, offset, length);
+    return piece.readInput(actualSegment, position, target, offset, length);
   }
 
   @Override
   public FileAttributes attributes(Segment segment) {
-    return piece.attributes(real);
+    return piece.attributes(actualSegment);
   }
 
   @Override
   public StoredFile file(Segment segment) {
-    return piece.file(real);
+    return piece.file(actualSegment);
   }
 }

@@ -39,10 +39,10 @@ final class OneInputContext implements TaskContext {
   }
 
   @Override
-  public void add(String counter, long amount) {
+  public void addToCounter(String counter, long amount) {
     counters.merge(counter, amount, Long::sum);
-    if (RunNotes.isForJob(counter)) {
-      delegate.add(counter, amount);
+    if (RunNotes.isJobWideCounter(counter)) {
+      delegate.addToCounter(counter, amount);
     }
   }
 
@@ -62,7 +62,7 @@ final class OneInputContext implements TaskContext {
   }
 
   @Override
-  public int inputs() {
+  public int inputCount() {
     return 1;
   }
 

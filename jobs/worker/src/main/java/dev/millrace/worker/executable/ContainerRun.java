@@ -56,9 +56,9 @@ public record ContainerRun(
               false,
               List.of(),
               Optional.empty());
-      running = sandbox.start(request.in(root));
+      running = sandbox.start(request.withEnvironment(root));
     } catch (MillraceException e) {
-      return refuse(e);
+      return reportStartFailure(e);
     }
     ProgramRun.Ended ended =
         new ProgramRun(running, context, Long.MAX_VALUE)
@@ -88,11 +88,11 @@ public record ContainerRun(
 
   /// Returns the exit status for a command that can't start because of a mistake in the step. Any
   /// other failure is thrown again.
-  public int refuse(MillraceException why) {
+  public int reportStartFailure(MillraceException why) {
     if (why.code() != ErrorCode.INVALID_ARGUMENT) {
       throw why;
     }
-    return explain(NOT_STARTED, String.valueOf(why.getMessage()));
+    return printReason(NOT_STARTED, String.valueOf(why.getMessage()));
   }
 
   private int status(SandboxEnd end, TaskLimits limits) {
@@ -100,31 +100,31 @@ public record ContainerRun(
       case SandboxEnd.Exited(int code) -> code;
       case SandboxEnd.Signalled(int signal) -> SIGNALLED + signal;
       case SandboxEnd.OutOfMemory _ ->
-          explain(
+          printReason(
               KILLED,
               "the step used more than its %s of memory: give it more"
                   .formatted(ByteUnits.format(limits.memoryBytes())));
       case SandboxEnd.OutOfTime _ ->
-          explain(
+          printReason(
               TIMED_OUT,
               "the step took longer than %d ms: raise its time limit"
                   .formatted(limits.timeMillis()));
       case SandboxEnd.OutOfProcesses _ ->
-          explain(
+          printReason(
               KILLED,
               "the step had more than %d processes and threads: raise its limit"
                   .formatted(limits.processes()));
       case SandboxEnd.OutOfScratch _ ->
-          explain(
+          printReason(
               KILLED,
               "the step's temporary files exceeded %s: raise its scratch limit"
                   .formatted(ByteUnits.format(limits.scratchBytes())));
       case SandboxEnd.Refused(String why) ->
-          explain(NOT_STARTED, "the sandbox could not start the step: " + why);
+          printReason(NOT_STARTED, "the sandbox could not start the step: " + why);
     };
   }
 
-  private int explain(int status, String reason) {
+  private int printReason(int status, String reason) {
     byte[] line = ("millrace: " + reason + "\n").getBytes(UTF_8);
     ProgramRun.write(stderr, line, line.length);
     return status;

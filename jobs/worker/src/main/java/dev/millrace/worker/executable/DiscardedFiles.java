@@ -38,8 +38,8 @@ final class DiscardedFiles {
   }
 
   /// Whether the wrapper script has reported that the command left background processes. Its
-  /// `_settle` function then waits for the worker (see `CommandWrapper.SETTLE`).
-  boolean settling() {
+  /// `_settle` function then waits for the worker (see `CommandWrapper.AWAIT_BACKGROUND_FUNCTION`).
+  boolean hasBackgroundProcesses() {
     return settling;
   }
 
@@ -47,18 +47,18 @@ final class DiscardedFiles {
   byte[] filter(byte[] bytes, int length) {
     // Programs can write gigabytes here. A block without a mark is copied in bulk, except for its
     // last bytes, where a mark may begin.
-    int plain = length - MARK.length;
+    int bulkBytes = length - MARK.length;
     boolean unmarked =
-        plain > 0
+        bulkBytes > 0
             && matched < MARK.length
             && (matched == 0 || bytes[0] != MARK[matched])
             && !new String(bytes, 0, length, ISO_8859_1).contains(WORD);
     ByteBuffer rest = ByteBuffer.allocate(length + MARK.length);
     if (unmarked) {
-      rest.put(MARK, 0, matched).put(bytes, 0, plain);
+      rest.put(MARK, 0, matched).put(bytes, 0, bulkBytes);
       matched = 0;
     }
-    for (int i = unmarked ? plain : 0; i < length; i++) {
+    for (int i = unmarked ? bulkBytes : 0; i < length; i++) {
       byte next = bytes[i];
       if (matched == MARK.length) {
         takeName(next);

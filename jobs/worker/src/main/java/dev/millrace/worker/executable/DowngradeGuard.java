@@ -33,7 +33,7 @@ public final class DowngradeGuard implements Sandbox {
 
   /// The highest level recorded in `file`, or null until that file has been read.
   @GuardedBy("this")
-  private @Nullable SandboxLevel best;
+  private @Nullable SandboxLevel highestLevel;
 
   /// @param file holds the label of the best level
   public DowngradeGuard(Sandbox sandbox, Path file) {
@@ -43,19 +43,19 @@ public final class DowngradeGuard implements Sandbox {
 
   @Override
   public SandboxReport report() {
-    return checked(sandbox.report());
+    return flagDowngrade(sandbox.report());
   }
 
   /// Adds a failed property to a report whose level is lower than the remembered one.
-  public synchronized SandboxReport checked(SandboxReport report) {
+  public synchronized SandboxReport flagDowngrade(SandboxReport report) {
     if (!report.complete()) {
       return report;
     }
-    if (best == null) {
-      best = read();
+    if (highestLevel == null) {
+      highestLevel = read();
     }
     SandboxLevel level = report.level();
-    if (!level.isAtLeast(best)) {
+    if (!level.isAtLeast(highestLevel)) {
       List<SandboxReport.Property> all = new ArrayList<>(report.properties());
       all.add(
           new SandboxReport.Property(
@@ -63,13 +63,13 @@ public final class DowngradeGuard implements Sandbox {
               false,
               true,
               "this node's level has dropped from '%s' to '%s'"
-                  .formatted(best.label(), level.label()),
+                  .formatted(highestLevel.label(), level.label()),
               "restore what is missing, or run 'millrace sandbox --accept %s' on this node"
                   .formatted(level.label())));
       return new SandboxReport(level, all);
     }
-    if (level != best) {
-      best = level;
+    if (level != highestLevel) {
+      highestLevel = level;
       try {
         write(level);
       } catch (MillraceException e) {
@@ -92,7 +92,7 @@ public final class DowngradeGuard implements Sandbox {
     }
     synchronized (this) {
       write(level);
-      best = level;
+      highestLevel = level;
     }
     LOG.info("event=sandbox-level-accepted level={}", level.label());
   }
@@ -152,8 +152,8 @@ public final class DowngradeGuard implements Sandbox {
   }
 
   @Override
-  public Path viewFolder() {
-    return sandbox.viewFolder();
+  public Path readOnlyFolderParent() {
+    return sandbox.readOnlyFolderParent();
   }
 
   @Override

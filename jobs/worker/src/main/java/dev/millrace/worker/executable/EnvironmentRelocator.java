@@ -74,7 +74,8 @@ final class EnvironmentRelocator {
 
   /// Libraries contain short paths such as `/data` or `/env` for reasons of their own, so outside
   /// `bin` such a prefix counts only if one of an environment's folders follows it.
-  private static final String OWN_FOLDER = "(?=/(?:bin|etc|include|lib|libexec|share|ssl)\\b)";
+  private static final String FOLLOWED_BY_ENVIRONMENT_FOLDER =
+      "(?=/(?:bin|etc|include|lib|libexec|share|ssl)\\b)";
 
   private final Path root;
   private final List<Path> prefixes;
@@ -101,11 +102,11 @@ final class EnvironmentRelocator {
             .toList();
     this.newPath = asByteString(root);
     this.inScripts = pattern("");
-    this.inLibraries = pattern(OWN_FOLDER);
+    this.inLibraries = pattern(FOLLOWED_BY_ENVIRONMENT_FOLDER);
   }
 
   /// Whether an environment can work in this folder.
-  static boolean isPossibleIn(Path folder) {
+  static boolean canRelocateTo(Path folder) {
     return PLAIN.matcher(folder.toString()).matches()
         && asByteString(folder).length() <= MAX_PATH_BYTES;
   }

@@ -164,22 +164,22 @@ final class EnvironmentSetup {
   }
 
   private final Sandbox sandbox;
-  private final LongUnaryOperator headRoom;
+  private final LongUnaryOperator reservedBytes;
 
   /// Creates the unpacker.
   ///
-  /// @param headRoom returns the number of bytes that the store keeps free on a disk of a given
-  ///   size
-  EnvironmentSetup(Sandbox sandbox, LongUnaryOperator headRoom) {
+  /// @param reservedBytes returns the number of bytes that the store keeps free on a disk of a
+  ///   given size
+  EnvironmentSetup(Sandbox sandbox, LongUnaryOperator reservedBytes) {
     this.sandbox = sandbox;
-    this.headRoom = headRoom;
+    this.reservedBytes = reservedBytes;
   }
 
   /// The disk space that environments may still use. Like scratch space, they leave twice the
   /// store's reserved space free.
   long freeBytes(Path folder) {
     return folder.toFile().getUsableSpace()
-        - 2 * headRoom.applyAsLong(folder.toFile().getTotalSpace());
+        - 2 * reservedBytes.applyAsLong(folder.toFile().getTotalSpace());
   }
 
   /// Unpacks an environment's archive into `folder`, and activates it unless it is a container
@@ -196,7 +196,7 @@ final class EnvironmentSetup {
     if (image.isPresent()) {
       return unpackImage(name, archive, image.get(), folder, context);
     }
-    if (relocate && !EnvironmentRelocator.isPossibleIn(folder)) {
+    if (relocate && !EnvironmentRelocator.canRelocateTo(folder)) {
       throw refused(
           name,
           "without bubblewrap it must run in '%s', and that path has spaces or special characters, or more than %d bytes: move the worker's home, or %s"
@@ -249,7 +249,7 @@ final class EnvironmentSetup {
 
   private Unpacked unpackImage(
       ObjectRef name, StoredFile archive, ImageSettings image, Path folder, TaskContext context) {
-    sandbox.report().requireImages(describe(name));
+    sandbox.report().requireImageSupport(describe(name));
     if (!image.architecture().equals(Environments.ARCHITECTURE)) {
       throw refused(
           name,
@@ -345,7 +345,7 @@ final class EnvironmentSetup {
       TaskContext context) {
     SandboxRequest request =
         new SandboxRequest(words, Map.of(), List.of(), LIMITS, false, List.of(), Optional.empty())
-            .in(folder);
+            .withEnvironment(folder);
     ProgramRun.Ended ended =
         new ProgramRun(sandbox.start(request), context, maxOutputBytes)
             .guardedBy(() -> requireFreeSpace(name, folder.host()))
@@ -457,7 +457,7 @@ final class EnvironmentSetup {
           Files.delete(path);
           continue;
         }
-        bytes += BLOCK_BYTES + shareBytes(path, found);
+        bytes += BLOCK_BYTES + bytesPerHardLink(path, found);
         if (bytes > EnvironmentFolder.MAX_BYTES) {
           throw refused(
               name,
@@ -471,7 +471,7 @@ final class EnvironmentSetup {
 
   /// Returns a file's size divided by its number of hard links, so that it is counted only once in
   /// total. BusyBox, for example, has hundreds of links.
-  private static long shareBytes(Path path, BasicFileAttributes found) throws IOException {
+  private static long bytesPerHardLink(Path path, BasicFileAttributes found) throws IOException {
     int links =
         found.isRegularFile()
             ? (int) Files.getAttribute(path, "unix:nlink", LinkOption.NOFOLLOW_LINKS)

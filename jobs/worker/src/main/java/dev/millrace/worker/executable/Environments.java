@@ -121,16 +121,19 @@ public final class Environments {
   private final Map<Key, Copy> copies = new LinkedHashMap<>();
 
   /// Creates a cache that starts empty and keeps nothing across restarts.
-  public Environments(Sandbox sandbox, LongUnaryOperator headRoom, long maxIdleBytes) {
-    this(sandbox, headRoom, maxIdleBytes, Optional.empty());
+  public Environments(Sandbox sandbox, LongUnaryOperator reservedBytes, long maxIdleBytes) {
+    this(sandbox, reservedBytes, maxIdleBytes, Optional.empty());
   }
 
-  /// @param headRoom the bytes that the store keeps free, for a disk of a given size
+  /// @param reservedBytes the bytes that the store keeps free, for a disk of a given size
   /// @param keptFolder where [#keepImages] leaves images for the next process
   public Environments(
-      Sandbox sandbox, LongUnaryOperator headRoom, long maxIdleBytes, Optional<Path> keptFolder) {
+      Sandbox sandbox,
+      LongUnaryOperator reservedBytes,
+      long maxIdleBytes,
+      Optional<Path> keptFolder) {
     this.sandbox = sandbox;
-    this.setup = new EnvironmentSetup(sandbox, headRoom);
+    this.setup = new EnvironmentSetup(sandbox, reservedBytes);
     this.maxIdleBytes = maxIdleBytes;
     this.imageCache = keptFolder.map(PersistentImageCache::new);
     for (Kept kept : imageCache.map(PersistentImageCache::list).orElse(List.of())) {
@@ -208,7 +211,7 @@ public final class Environments {
     copy.kept = null;
     Optional<Unpacked> ready = Optional.empty();
     try {
-      if (imageCache.orElseThrow().take(kept, folder)) {
+      if (imageCache.orElseThrow().moveOut(kept, folder)) {
         ready =
             EnvironmentSetup.reopenImage(copy.archive, stored, folder)
                 .filter(image -> image.sizeBytes() == kept.sizeBytes());
@@ -225,7 +228,7 @@ public final class Environments {
       ObjectRef archive, StoredFile stored, boolean relocate, TaskContext context) {
     Path folder = sandbox.newEnvironmentFolder();
     try {
-      makeRoom(MAX_EXPANSION_FACTOR * stored.sizeBytes() - setup.freeBytes(folder));
+      evictIdleCopies(MAX_EXPANSION_FACTOR * stored.sizeBytes() - setup.freeBytes(folder));
       Unpacked ready = setup.unpack(archive, stored, folder, relocate, context);
       LOG.info(
           "event=environment-unpacked version={} bytes={}",
@@ -240,14 +243,14 @@ public final class Environments {
 
   /// Evicts idle copies to stay within the size limit and to free disk space.
   ///
-  /// @param lackingBytes the additional disk space needed, if positive
-  private void makeRoom(long lackingBytes) {
+  /// @param neededBytes the additional disk space needed, if positive
+  private void evictIdleCopies(long neededBytes) {
     List<Copy> idle;
     synchronized (this) {
       idle = copies.values().stream().filter(copy -> copy.holders == 0).toList();
     }
     long excess =
-        Math.max(lackingBytes, idle.stream().mapToLong(Copy::sizeBytes).sum() - maxIdleBytes);
+        Math.max(neededBytes, idle.stream().mapToLong(Copy::sizeBytes).sum() - maxIdleBytes);
     for (Copy copy : idle) {
       if (excess > 0) {
         excess -= copy.sizeBytes();
@@ -266,14 +269,14 @@ public final class Environments {
     synchronized (this) {
       all = List.copyOf(copies.values());
     }
-    boolean results = true;
+    boolean checksSucceed = true;
     for (Copy copy : all) {
       boolean needed = false;
       try {
-        needed = results && ageAndCheckRecent(copy) && versionExists.test(copy.archive);
+        needed = checksSucceed && ageAndCheckRecent(copy) && versionExists.test(copy.archive);
       } catch (MillraceException e) {
         LOG.warn("event=environments-not-checked reason=\"{}\"", e.getMessage());
-        results = false; // Further checks would wait just as long.
+        checksSucceed = false; // Further checks would wait just as long.
       }
       if (!needed) {
         drop(copy);
@@ -302,7 +305,7 @@ public final class Environments {
         if (ready != null) {
           var kept = new Kept(copy.archive, ready.sizeBytes());
           imageCache.ifPresent(
-              persistentImageCache -> persistentImageCache.keep(kept, ready.folder().host()));
+              persistentImageCache -> persistentImageCache.moveIn(kept, ready.folder().host()));
         }
       } else if (ready == null) {
         remove(copy); // The sandbox removes the others in the background.

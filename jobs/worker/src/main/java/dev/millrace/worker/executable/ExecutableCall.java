@@ -58,7 +58,7 @@ final class ExecutableCall implements Call {
   }
 
   @Override
-  public List<String> notLimited() {
+  public List<String> unenforcedLimits() {
     return notLimited;
   }
 
@@ -98,7 +98,7 @@ final class ExecutableCall implements Call {
     List<Integer> skipped =
         keepsHeader() ? KeptHeader.skippedBytes(pieces) : Collections.nCopies(pieces.size(), 0);
     return new SecondStage(
-        program.reduce(), skipped.stream().map(SecondStage.Part::after).toList(), shell);
+        program.reduce(), skipped.stream().map(SecondStage.Part::skipping).toList(), shell);
   }
 
   @Override
@@ -137,7 +137,7 @@ final class ExecutableCall implements Call {
     List<List<InputSlice>> runs = runs(input, context);
     input.willRead(
         runs.stream().flatMap(List::stream).mapToLong(one -> one.segment().lengthBytes()).sum());
-    context.add(RunNotes.RUNS, runs.size());
+    context.addToCounter(RunNotes.RUNS, runs.size());
     if (keepsHeader()) {
       return hasHeaderPrefix()
           ? runPrefixed(input, runs, output, context)
@@ -146,12 +146,12 @@ final class ExecutableCall implements Call {
     boolean reusable = true;
     for (List<InputSlice> slices : runs) {
       boolean recognised =
-          slices.getFirst().format().isPresent()
+          slices.getFirst().formatHeaderPrefix().isPresent()
               && !hasHeaderPrefix()
               && program.cut().headerLines() == 0;
       reusable =
           recognised
-              ? runRecognised(input, slices.getFirst(), output, context)
+              ? runVcfOrSam(input, slices.getFirst(), output, context)
               : run(input, slices, output, context);
       listener.ended(slices.getFirst().segment().label());
     }
@@ -179,7 +179,7 @@ final class ExecutableCall implements Call {
     PrefixedOutput joined = new PrefixedOutput(output);
     for (List<InputSlice> slices : runs) {
       joined.add(
-          cutter.outputMark(input, slices.getFirst().segment(), context),
+          cutter.outputHeaderPrefix(input, slices.getFirst().segment(), context),
           sink -> run(input, slices, sink, context));
     }
     return joined.finish();
@@ -187,34 +187,36 @@ final class ExecutableCall implements Call {
 
   /// Runs the command over VCF or SAM input when no header option was given.
   ///
-  /// @return the value of [PieceFeed#closed]
-  private boolean runRecognised(
+  /// @return the value of [PieceFeed#endedWithLineFeed]
+  private boolean runVcfOrSam(
       PieceInput input, InputSlice slice, OutputStream output, TaskContext context)
       throws IOException {
-    if (!slice.continues()) {
-      context.add(RunNotes.OWN_HEADERS, program.files() ? 0 : 1);
+    if (!slice.continuesEarlierSlice()) {
+      context.addToCounter(RunNotes.OWN_HEADERS, program.files() ? 0 : 1);
       return run(input, List.of(slice), output, context);
     }
     Optional<HeaderFilter> filter =
-        program.files() ? Optional.empty() : tryHeader(input, slice, context).filter(output);
+        program.files()
+            ? Optional.empty()
+            : runOnHeaderOnly(input, slice, context).headerOutputFilter(output);
     if (filter.isPresent()) {
       boolean reusable = run(input, List.of(slice), filter.get(), context);
       filter.get().finish();
       return reusable;
     }
-    context.add(RunNotes.WITHOUT_HEADER, 1);
+    context.addToCounter(RunNotes.WITHOUT_HEADER, 1);
     try {
       return run(input, List.of(slice.withoutHeader()), output, context);
     } catch (MillraceException e) {
       throw withHint(
           e,
           "this piece had no header: add --split whole, or "
-              + slice.format().orElseThrow().option());
+              + slice.formatHeaderPrefix().orElseThrow().option());
     }
   }
 
-  private HeaderProbe tryHeader(PieceInput input, InputSlice slice, TaskContext context) {
-    HeaderProbe probe = new HeaderProbe(slice.format().orElseThrow());
+  private HeaderProbe runOnHeaderOnly(PieceInput input, InputSlice slice, TaskContext context) {
+    HeaderProbe probe = new HeaderProbe(slice.formatHeaderPrefix().orElseThrow());
     // Only the output matters. Some commands, such as grep, fail if there are no records.
     Failures.tolerating(
         ErrorCode.PROGRAM_FAILED, () -> run(input, List.of(slice.onlyHeader()), probe, context));
@@ -227,7 +229,7 @@ final class ExecutableCall implements Call {
     List<List<InputSlice>> runs = new ArrayList<>();
     for (Segment segment : input.segments()) {
       InputSlice slice = cutter.slice(input, segment, context);
-      if (runs.isEmpty() || slice.alone() || runs.getLast().getLast().alone()) {
+      if (runs.isEmpty() || slice.needsOwnRun() || runs.getLast().getLast().needsOwnRun()) {
         runs.add(new ArrayList<>());
       }
       runs.getLast().add(slice);
@@ -240,11 +242,12 @@ final class ExecutableCall implements Call {
 
   /// Runs the command once over the given portions.
   ///
-  /// @return whether the output is independent of the inputs that follow (see [PieceFeed#closed])
+  /// @return whether the output is independent of the inputs that follow (see
+  ///   [PieceFeed#endedWithLineFeed])
   private boolean run(
       PieceInput input, List<InputSlice> slices, OutputStream output, TaskContext context) {
     Segment first = slices.getFirst().segment();
-    PieceFeed piece = new PieceFeed(input, slices, context.inputs() - 1, context.buffer());
+    PieceFeed piece = new PieceFeed(input, slices, context.inputCount() - 1, context.buffer());
     ProgramRun.Feed feed =
         program.settings().asFile()
             ? new InputByName(new InputFile(input, first, context.buffer()))
@@ -261,17 +264,18 @@ final class ExecutableCall implements Call {
       }
     } catch (MillraceException e) {
       throw slices.getFirst().kind().equals(Optional.of(InputKind.COMPRESSED))
-          ? withHint(name.renamed(e), "the input is compressed: see --unpack")
-          : name.renamed(e);
+          ? withHint(name.withFullSubject(e), "the input is compressed: see --unpack")
+          : name.withFullSubject(e);
     }
-    return !slices.getLast().lines() || piece.closed();
+    return !slices.getLast().lines() || piece.endedWithLineFeed();
   }
 
   /// Adds a hint about the input to a program failure or limit error.
   private static MillraceException withHint(MillraceException why, String hint) {
-    boolean ofProgram = why.code() == ErrorCode.PROGRAM_FAILED || why.code() == ErrorCode.LIMIT_HIT;
+    boolean causedByProgram =
+        why.code() == ErrorCode.PROGRAM_FAILED || why.code() == ErrorCode.LIMIT_HIT;
     String hints = why.info().detail(ErrorInfo.HINT).map(it -> it + "; ").orElse("") + hint;
-    return ofProgram
+    return causedByProgram
         ? why.reworded(why.getMessage() + " (" + hint + ")").with(ErrorInfo.HINT, hints)
         : why;
   }

@@ -85,11 +85,12 @@ final class FolderFiles implements ProgramRun.Sink {
   static List<String> bashArguments(String command, List<Integer> okStatuses) {
     String statuses =
         okStatuses.stream().map(String::valueOf).collect(Collectors.joining(" ", " ", " "));
-    return List.of("-c", CommandWrapper.SETTLE + SCRIPT, "bash", command, statuses);
+    return List.of(
+        "-c", CommandWrapper.AWAIT_BACKGROUND_FUNCTION + SCRIPT, "bash", command, statuses);
   }
 
   @Override
-  public void from(InputStream stdout) throws IOException {
+  public void readFrom(InputStream stdout) throws IOException {
     try {
       refuseSocket(stdout);
       TarReader archive = new TarReader(stdout);
@@ -107,7 +108,7 @@ final class FolderFiles implements ProgramRun.Sink {
   /// Fails if the output folder could not be read. Call this after the command has succeeded.
   ///
   /// @throws MillraceException PROGRAM_FAILED if the folder's archive was incomplete
-  void requireWhole() {
+  void requireComplete() {
     if (readError.isPresent()) {
       throw failed("its output folder can't be read, " + readError.get(), "run it again");
     }

@@ -44,9 +44,10 @@ final class HeaderFilter extends BlockOutput {
     int unwritten = offset;
     for (int at = offset; at < end && !(onlyLeading && passedAny); ) {
       int next = Math.min(end, ByteSearch.indexOf(bytes, at, end, '\n') + 1);
-      boolean holds = bufferedLine.size() > 0 || (!withinLine && linePrefix.mayBegin(bytes[at]));
+      boolean mayBeHeaderLine =
+          bufferedLine.size() > 0 || (!withinLine && linePrefix.mayBegin(bytes[at]));
       withinLine = bytes[next - 1] != '\n';
-      if (holds) {
+      if (mayBeHeaderLine) {
         output.write(bytes, unwritten, at - unwritten);
         unwritten = next;
         bufferedLine.write(bytes, at, next - at);

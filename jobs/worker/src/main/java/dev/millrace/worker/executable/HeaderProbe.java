@@ -35,7 +35,7 @@ final class HeaderProbe extends BlockOutput {
   /// Returns a filter that removes what the command prints for the header from its real output.
   /// Returns empty if that is impossible, because the command printed something other than header
   /// lines or a count of zero.
-  Optional<HeaderFilter> filter(OutputStream output) {
+  Optional<HeaderFilter> headerOutputFilter(OutputStream output) {
     String text = printed.toString(ISO_8859_1);
     if (!NOTHING_COUNTED.matcher(text).matches()
         && !text.lines().allMatch(HeaderLinePrefix.of(format.prefix())::matches)) {

@@ -29,7 +29,7 @@ final class ImageLimits implements ProgramRun.Sink {
   private static final int BUFFER_BYTES = (int) (64 * ByteUnits.KIB);
 
   private final ObjectRef name;
-  private long freeBytes = EnvironmentFolder.MAX_BYTES;
+  private long remainingBytes = EnvironmentFolder.MAX_BYTES;
 
   /// The number of entries so far. It starts at -1 because the root folder doesn't count.
   private int entries = -1;
@@ -39,7 +39,7 @@ final class ImageLimits implements ProgramRun.Sink {
   }
 
   @Override
-  public void from(InputStream listing) throws IOException {
+  public void readFrom(InputStream listing) throws IOException {
     var start = new StringBuilder();
     byte[] buffer = new byte[BUFFER_BYTES];
     for (int length; (length = listing.read(buffer)) >= 0; ) {
@@ -61,10 +61,10 @@ final class ImageLimits implements ProgramRun.Sink {
     Matcher size = SIZE.matcher(line);
     if (size.lookingAt()) {
       var bytes = new BigInteger(size.group(1));
-      if (bytes.compareTo(BigInteger.valueOf(freeBytes)) > 0) {
+      if (bytes.compareTo(BigInteger.valueOf(remainingBytes)) > 0) {
         throw tooLarge(ByteUnits.format(EnvironmentFolder.MAX_BYTES));
       }
-      freeBytes -= bytes.longValue();
+      remainingBytes -= bytes.longValue();
     }
   }
 

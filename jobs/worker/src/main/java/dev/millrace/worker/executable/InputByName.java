@@ -13,7 +13,7 @@ import java.io.OutputStream;
 /// command reads are fetched.
 record InputByName(InputFile file) implements ProgramRun.Feed {
   @Override
-  public void to(OutputStream stdin) {}
+  public void writeTo(OutputStream stdin) {}
 
   /// Returns the program in the form in which it runs. If the command opens its input by path,
   /// because of `--as-file` or because an `--each` command contains the placeholder `{}`, the
@@ -24,15 +24,17 @@ record InputByName(InputFile file) implements ProgramRun.Feed {
   static Executable resolve(Executable program) {
     boolean keepBraces = program.settings().keepBraces();
     String command = keepBraces ? program.command() : Placeholder.replace(program.command());
-    boolean named =
-        keepBraces ? command.contains(Placeholder.VARIABLE) : Placeholder.isIn(program.command());
-    if (!program.settings().asFile() && !(program.settings().each() && named)) {
+    boolean refersToInputPath =
+        keepBraces
+            ? command.contains(Placeholder.VARIABLE)
+            : Placeholder.refersToInput(program.command());
+    if (!program.settings().asFile() && !(program.settings().each() && refersToInputPath)) {
       return program;
     }
     if (program.settings().unpack()) {
       throw invalid("--unpack: {} is the stored file: unpack it in the command, as in 'zcat {}'");
     }
-    if (!named && !keepBraces && program.command().contains("{}")) {
+    if (!refersToInputPath && !keepBraces && program.command().contains("{}")) {
       throw invalid(
           "--as-file: {} is not replaced in single quotes: write it without quotes, or use \"$MILLRACE_FILE\"");
     }

@@ -33,8 +33,8 @@ import java.util.Optional;
 /// length (4) | SHA-256 (32) | the header's first bytes, for error messages
 /// ```
 final class KeptHeader extends BlockOutput {
-  private static final int SHOWN_BYTES = 60;
-  private static final int SHOWN_FROM = Integer.BYTES + 32;
+  private static final int PREVIEW_BYTES = 60;
+  private static final int PREVIEW_OFFSET = Integer.BYTES + 32;
 
   private final OutputStream output;
   private final int lines;
@@ -82,7 +82,7 @@ final class KeptHeader extends BlockOutput {
     }
     if (at < end && format.isPresent()) {
       if (format.get().mayBegin(bytes[at])) {
-        throw miscounted(format.get());
+        throw wrongLineCountError(format.get());
       }
       format = Optional.empty();
     }
@@ -109,11 +109,11 @@ final class KeptHeader extends BlockOutput {
     format = followsEarlierOutput ? HeaderLinePrefix.ofFormat(text) : Optional.empty();
     if (format.isPresent()
         && !text.lines().allMatch(HeaderLinePrefix.of(format.get().prefix())::matches)) {
-      throw miscounted(format.get());
+      throw wrongLineCountError(format.get());
     }
     followsEarlierOutput = true;
-    int shown = Math.min(bytes.length, SHOWN_BYTES);
-    ByteBuffer described = ByteBuffer.allocate(SHOWN_FROM + shown).putInt(bytes.length);
+    int shown = Math.min(bytes.length, PREVIEW_BYTES);
+    ByteBuffer described = ByteBuffer.allocate(PREVIEW_OFFSET + shown).putInt(bytes.length);
     described.put(Sha256.of(bytes).value().toArray()).put(bytes, 0, shown);
     if (state.length() == 0) {
       state = Bytes.copyOf(described.array());
@@ -122,7 +122,7 @@ final class KeptHeader extends BlockOutput {
     requireSame(state, Bytes.copyOf(described.array()));
   }
 
-  private MillraceException miscounted(HeaderLinePrefix linePrefix) {
+  private MillraceException wrongLineCountError(HeaderLinePrefix linePrefix) {
     return new MillraceException(
         ErrorCode.BAD_INPUT,
         "--keep-header: the command prints a header whose number of lines is not %s: use %s instead of --header and --keep-header"
@@ -151,13 +151,13 @@ final class KeptHeader extends BlockOutput {
     if (!first.equals(other)) {
       throw refusal(
           "one task begins its output with '%s', and another with '%s'"
-              .formatted(shown(first), shown(other)));
+              .formatted(preview(first), preview(other)));
     }
   }
 
-  private static String shown(Bytes state) {
+  private static String preview(Bytes state) {
     String text =
-        new String(state.toArray(), SHOWN_FROM, state.length() - SHOWN_FROM, UTF_8)
+        new String(state.toArray(), PREVIEW_OFFSET, state.length() - PREVIEW_OFFSET, UTF_8)
             .replace("\uFEFF", "<byte order mark>");
     return Text.printable(text.endsWith("\n") ? text.substring(0, text.length() - 1) : text);
   }

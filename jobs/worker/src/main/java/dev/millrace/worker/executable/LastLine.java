@@ -8,7 +8,7 @@ import java.util.Arrays;
 /// Remembers the last non-blank line of a program's standard error, truncated if it is long, for
 /// use in error messages. It also keeps the last 1 KiB as is. Not thread-safe.
 final class LastLine {
-  private static final int BYTES = 200;
+  private static final int MAX_LINE_BYTES = 200;
 
   private static final int TAIL_BYTES = 1024;
 
@@ -17,10 +17,10 @@ final class LastLine {
   private static final byte[] R_END = "Execution halted".getBytes(UTF_8);
 
   private final byte[] tail = new byte[TAIL_BYTES];
-  private byte[] line = new byte[BYTES];
+  private byte[] line = new byte[MAX_LINE_BYTES];
   private int length;
   private boolean blank = true;
-  private byte[] complete = new byte[BYTES];
+  private byte[] lastCompleteLine = new byte[MAX_LINE_BYTES];
   private int completeLength;
 
   // Programs can write gigabytes, so no object is allocated per line.
@@ -32,7 +32,7 @@ final class LastLine {
       byte next = bytes[i];
       if (next == '\n') {
         end();
-      } else if (length < BYTES) {
+      } else if (length < MAX_LINE_BYTES) {
         line[length++] = next;
         blank &= next >= 0 && next <= ' ';
       }
@@ -47,8 +47,8 @@ final class LastLine {
 
   private void end() {
     if (!blank && !Arrays.equals(line, 0, length, R_END, 0, R_END.length)) {
-      byte[] free = complete;
-      complete = line;
+      byte[] free = lastCompleteLine;
+      lastCompleteLine = line;
       completeLength = length;
       line = free;
     }
@@ -59,6 +59,6 @@ final class LastLine {
   /// Returns the last line as printable text, which is empty if there was no line.
   String text() {
     end();
-    return Text.printable(new String(complete, 0, completeLength, UTF_8).strip());
+    return Text.printable(new String(lastCompleteLine, 0, completeLength, UTF_8).strip());
   }
 }

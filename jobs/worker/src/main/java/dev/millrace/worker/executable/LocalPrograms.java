@@ -61,7 +61,7 @@ public final class LocalPrograms implements Programs {
   private final ShippedFiles files;
   private final Views views;
   private final Environments environments;
-  private final WaitingProcesses waiting;
+  private final WaitingProcesses prestartedProcesses;
   private final Optional<EncryptedScratch> scratch;
 
   /// Caches the calls of running jobs for their tasks, because a parsed program can take much of
@@ -76,10 +76,10 @@ public final class LocalPrograms implements Programs {
       ShippedFiles files,
       Views views,
       Environments environments,
-      WaitingProcesses waiting) {
+      WaitingProcesses prestartedProcesses) {
     this.environments = environments;
     this.views = views;
-    this.waiting = waiting;
+    this.prestartedProcesses = prestartedProcesses;
     this.instructions = instructions;
     this.builtIn = instructions;
     this.sandbox = sandbox;
@@ -91,7 +91,7 @@ public final class LocalPrograms implements Programs {
       LocalPrograms other, Instructions instructions, Optional<EncryptedScratch> scratch) {
     this.environments = other.environments;
     this.views = other.views;
-    this.waiting = other.waiting;
+    this.prestartedProcesses = other.prestartedProcesses;
     this.instructions = instructions;
     this.builtIn = other.builtIn;
     this.sandbox = other.sandbox;
@@ -100,14 +100,14 @@ public final class LocalPrograms implements Programs {
   }
 
   /// Returns a copy that uses other instructions.
-  public LocalPrograms with(Instructions others) {
+  public LocalPrograms withInstructions(Instructions others) {
     return new LocalPrograms(this, others, scratch);
   }
 
   /// Returns a copy that can also run workflow steps, which keep their files in the given scratch
   /// space.
-  public LocalPrograms withSteps(EncryptedScratch ofSandbox) {
-    return new LocalPrograms(this, instructions, Optional.of(ofSandbox));
+  public LocalPrograms withSteps(EncryptedScratch stepScratch) {
+    return new LocalPrograms(this, instructions, Optional.of(stepScratch));
   }
 
   @Override
@@ -139,7 +139,7 @@ public final class LocalPrograms implements Programs {
           case Combine.Stages _ -> ProgramTraits.ResultKind.STAGES;
         };
     return new ProgramTraits(
-        digest(program), call.split(), resultKind, call.mostInputs(), call.notLimited());
+        digest(program), call.split(), resultKind, call.maxInputs(), call.unenforcedLimits());
   }
 
   @Override
@@ -234,22 +234,23 @@ public final class LocalPrograms implements Programs {
   /// versions, as a task runs it.
   public Program pinShipped(Program program, TaskData data) {
     return program instanceof Program.Executable given
-        ? given.withShipped(given.shipped().stream().map(file -> exact(file, data)).toList())
+        ? given.withShipped(given.shipped().stream().map(file -> pinVersion(file, data)).toList())
         : program;
   }
 
   /// Fetches a program's shipped files to this machine, and keeps them until the returned hold is
   /// closed.
   ///
-  /// @param named the program as recorded in its job. A worker may only fetch a file by the
+  /// @param recorded the program as recorded in its job. A worker may only fetch a file by the
   ///   reference given there
   /// @param pinned the result of [#pinShipped] for that program
-  public ShippedFiles.Hold holdShipped(Program named, Program pinned, TaskData data) {
+  public ShippedFiles.Hold holdShipped(Program recorded, Program pinned, TaskData data) {
     List<Shipped> exact = shipped(pinned);
     return files.hold(
         exact,
         file -> {
-          StoredVersion found = data.shipped(shipped(named).get(exact.indexOf(file)).content());
+          StoredVersion found =
+              data.additionalFile(shipped(recorded).get(exact.indexOf(file)).content());
           if (!ObjectRef.of(found).version().equals(file.content().version())) {
             throw new MillraceException(
                 ErrorCode.INPUT_CHANGED,
@@ -264,10 +265,10 @@ public final class LocalPrograms implements Programs {
     return program instanceof Program.Executable given ? given.shipped() : List.of();
   }
 
-  private static Shipped exact(Shipped file, TaskData data) {
+  private static Shipped pinVersion(Shipped file, TaskData data) {
     return file.content().version().isPresent()
         ? file
-        : new Shipped(file.name(), ObjectRef.of(data.shipped(file.content())));
+        : new Shipped(file.name(), ObjectRef.of(data.additionalFile(file.content())));
   }
 
   /// Frees what was kept for the runs of a job. May wait for a disk.
@@ -281,8 +282,8 @@ public final class LocalPrograms implements Programs {
   public Call callOfTask(Program program, JobOptions options) {
     if (program instanceof Program.Instruction instruction) {
       synchronized (calls) {
-        WeakReference<Call> known = calls.get(instruction);
-        Call call = known == null ? null : known.get();
+        WeakReference<Call> cached = calls.get(instruction);
+        Call call = cached == null ? null : cached.get();
         if (call != null) {
           return call;
         }
@@ -307,9 +308,9 @@ public final class LocalPrograms implements Programs {
       check(shipped, names);
     }
     WithOptionFiles with = WithOptionFiles.of(executable.settings().with());
-    List<String> notLimited = requireSandbox(executable, options);
+    List<String> unenforcedLimits = requireSandbox(executable, options);
     Shell.Viewer viewer =
-        (input, context) -> views.show(input, with, options.unsandboxed(), context);
+        (input, context) -> views.expose(input, with, options.unsandboxed(), context);
     Shell shell =
         new Shell(
             sandbox,
@@ -319,7 +320,7 @@ public final class LocalPrograms implements Programs {
             executable.settings(),
             options,
             viewer);
-    ExecutableCall call = new ExecutableCall(executable, cutter, shell, notLimited);
+    ExecutableCall call = new ExecutableCall(executable, cutter, shell, unenforcedLimits);
     if (!executable.settings().byKey() && !executable.settings().keySeparator().isEmpty()) {
       throw invalid("--key-separator", "it works only with --by-key");
     }
@@ -355,7 +356,12 @@ public final class LocalPrograms implements Programs {
     return call(query)
         .with(
             new SandboxRunner(
-                query.name(), sandbox, views, waiting, options, requireSandbox(query, options)));
+                query.name(),
+                sandbox,
+                views,
+                prestartedProcesses,
+                options,
+                requireSandbox(query, options)));
   }
 
   private Call scripted(Program.Instruction analysis, JobOptions options) {
@@ -365,7 +371,7 @@ public final class LocalPrograms implements Programs {
       throw invalid("--with", "an analysis takes one file, which is the script of its template");
     }
     Shell.Viewer viewer =
-        (input, context) -> views.show(input, with, options.unsandboxed(), context);
+        (input, context) -> views.expose(input, with, options.unsandboxed(), context);
     return call(analysis.with(
             settings.withFiles(List.of()).withEnvironmentArchive(Optional.empty())))
         .with(
@@ -390,7 +396,7 @@ public final class LocalPrograms implements Programs {
           "sandbox: the job was accepted for the level '%s', but this machine now has '%s': submit it as a new job"
               .formatted(required.level().label(), report.level().label()));
     }
-    return report.notLimited();
+    return report.unenforcedLimits();
   }
 
   @Override

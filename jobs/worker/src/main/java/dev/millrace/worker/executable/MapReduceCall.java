@@ -41,8 +41,8 @@ record MapReduceCall(ExecutableCall map, Call sort, Path scratch) implements Cal
   }
 
   @Override
-  public List<String> notLimited() {
-    return map.notLimited();
+  public List<String> unenforcedLimits() {
+    return map.unenforcedLimits();
   }
 
   @Override

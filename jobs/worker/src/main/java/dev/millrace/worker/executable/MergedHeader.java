@@ -55,7 +55,7 @@ final class MergedHeader {
     List<String> given = List.of(header.substring(0, header.length() - 1).split("\n", -1));
     List<String> added = new ArrayList<>();
     for (String line : given) {
-      String plain = plain(line);
+      String plain = normalize(line);
       String earlier = bySubject.putIfAbsent(subject(plain), plain);
       if (first || earlier == null) {
         added.add(first ? line : line.replace(HeaderLinePrefix.BYTE_ORDER_MARK, ""));
@@ -67,7 +67,7 @@ final class MergedHeader {
     if (sizeBytes > HeaderLinePrefix.MAX_BYTES) {
       throw HeaderLinePrefix.tooLong("the result");
     }
-    boolean sameLast = !first && plain(lines.getLast()).equals(plain(given.getLast()));
+    boolean sameLast = !first && normalize(lines.getLast()).equals(normalize(given.getLast()));
     lines.addAll(lines.size() - (sameLast ? 1 : 0), added);
   }
 
@@ -75,7 +75,7 @@ final class MergedHeader {
     return (lines.isEmpty() ? "" : String.join("\n", lines) + "\n").getBytes(ISO_8859_1);
   }
 
-  private static String plain(String line) {
+  private static String normalize(String line) {
     return line.replace(HeaderLinePrefix.BYTE_ORDER_MARK, "").stripTrailing();
   }
 
@@ -94,7 +94,7 @@ final class MergedHeader {
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
           "--header-prefix: one header has %s, and another %s: their records don't fit under one header; use --each instead"
-              .formatted(shown(first), shown(other)));
+              .formatted(quoteForError(first), quoteForError(other)));
     }
   }
 
@@ -102,7 +102,7 @@ final class MergedHeader {
     return MEANING.matcher(line).results().map(MatchResult::group).collect(Collectors.toSet());
   }
 
-  private static String shown(String line) {
+  private static String quoteForError(String line) {
     String begin = line.substring(0, Math.min(line.length(), SHOWN_CHARACTERS)).replace('\t', ' ');
     return "'" + Text.printable(new String(begin.getBytes(ISO_8859_1), UTF_8)) + "'";
   }

@@ -69,7 +69,7 @@ final class PersistentImageCache {
   }
 
   /// Moves an unpacked image here, unless it is on another file system.
-  void keep(Kept image, Path unpacked) {
+  void moveIn(Kept image, Path unpacked) {
     Path imageFolder = folderOf(image);
     try {
       Files.createDirectories(
@@ -90,7 +90,7 @@ final class PersistentImageCache {
   /// fails.
   ///
   /// @return whether the image was moved
-  boolean take(Kept image, Path empty) {
+  boolean moveOut(Kept image, Path empty) {
     Path files = folderOf(image).resolve(FILES);
     try {
       // The owner differs if the node was run by an ordinary user before and is run by root now,

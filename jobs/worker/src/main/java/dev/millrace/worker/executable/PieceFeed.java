@@ -28,7 +28,7 @@ final class PieceFeed implements ProgramRun.Feed {
   }
 
   @Override
-  public void to(OutputStream stdin) throws IOException {
+  public void writeTo(OutputStream stdin) throws IOException {
     int last = '\n';
     for (InputSlice slice : slices) {
       Segment segment = slice.segment();
@@ -46,7 +46,7 @@ final class PieceFeed implements ProgramRun.Feed {
 
   /// Whether all input was written and already ended with a line feed. If so, the command's input
   /// is the same wherever these inputs appear in a job.
-  boolean closed() {
+  boolean endedWithLineFeed() {
     return endedWithLineFeed;
   }
 

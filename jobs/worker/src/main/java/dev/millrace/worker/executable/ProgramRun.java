@@ -47,14 +47,14 @@ final class ProgramRun {
   @FunctionalInterface
   interface Feed {
     /// Writes the whole input. Called on a dedicated thread.
-    void to(OutputStream stdin) throws IOException;
+    void writeTo(OutputStream stdin) throws IOException;
   }
 
   /// Consumes a program's standard output.
   @FunctionalInterface
   interface Sink {
     /// Reads the whole output. Called on a dedicated thread.
-    void from(InputStream stdout) throws IOException;
+    void readFrom(InputStream stdout) throws IOException;
   }
 
   private final RunningProgram running;
@@ -128,7 +128,7 @@ final class ProgramRun {
 
   private void deliver(Sink sink) throws IOException {
     try {
-      sink.from(new Metered(running.stdout()));
+      sink.readFrom(new Metered(running.stdout()));
     } catch (RuntimeException e) {
       fail(e);
       if (isCancellation(e)) { // A full pipe would block the program's signal handler.
@@ -150,12 +150,12 @@ final class ProgramRun {
 
   private Ended runCarriers(StreamPump input, StreamPump output) {
     try {
-      carry("stdin", input);
-      carry("stdout", output);
-      carry("stderr", this::readStandardError);
+      startCarrier("stdin", input);
+      startCarrier("stdout", output);
+      startCarrier("stderr", this::readStandardError);
       context.runWithExternalWork(new ProgramWork(running), this::watchOrStop);
       throwFailure();
-      discarded.names().forEach(name -> context.add(RunNotes.DISCARDED + name, 1));
+      discarded.names().forEach(name -> context.addToCounter(RunNotes.DISCARDED + name, 1));
       SandboxEnd end = running.await();
       IOException unread = outputFailure;
       if (unread != null && !exceededOutputLimit && end instanceof SandboxEnd.Exited) {
@@ -165,7 +165,7 @@ final class ProgramRun {
       if (stopped != null) {
         stopped.join().stream()
             .limit(RunNotes.MAX_LISTED_FILES)
-            .forEach(name -> context.add(RunNotes.STOPPED + name, 1));
+            .forEach(name -> context.addToCounter(RunNotes.STOPPED + name, 1));
       }
       return new Ended(
           end,
@@ -238,7 +238,7 @@ final class ProgramRun {
     void run() throws IOException;
   }
 
-  private void carry(String name, StreamPump streamPump) {
+  private void startCarrier(String name, StreamPump streamPump) {
     Thread watcher = Thread.currentThread();
     CARRIERS.execute(() -> {
       try {
@@ -261,7 +261,7 @@ final class ProgramRun {
   private void feed(Feed feed) {
     try (OutputStream stdin = new StdinPipe(running.stdin())) {
       try {
-        feed.to(stdin);
+        feed.writeTo(stdin);
       } catch (RuntimeException e) {
         fail(e); // Stop before closing, so the input doesn't look complete.
       }
@@ -330,7 +330,7 @@ final class ProgramRun {
     byte[] buffer = new byte[PIPE_BYTES];
     for (int n = stderr.read(buffer); n >= 0; n = stderr.read(buffer)) {
       log(discarded.filter(buffer, n));
-      if (background == null && discarded.settling()) {
+      if (background == null && discarded.hasBackgroundProcesses()) {
         background =
             CompletableFuture.supplyAsync(
                 () -> running.awaitBackground(() -> delivering), CARRIERS);

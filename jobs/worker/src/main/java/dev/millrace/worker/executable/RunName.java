@@ -27,7 +27,7 @@ record RunName(String input, String subject, Map<String, String> details) {
   static RunName of(String role, List<InputSlice> slices) {
     Segment first = slices.getFirst().segment();
     String subject = of(role, first.label()).subject();
-    if (slices.getFirst().continues()) {
+    if (slices.getFirst().continuesEarlierSlice()) {
       subject += " from byte " + first.offset();
     }
     Map<String, String> details = new HashMap<>();
@@ -57,11 +57,11 @@ record RunName(String input, String subject, Map<String, String> details) {
     try {
       command.run();
     } catch (MillraceException e) {
-      throw renamed(e);
+      throw withFullSubject(e);
     }
   }
 
-  MillraceException renamed(MillraceException failure) {
+  MillraceException withFullSubject(MillraceException failure) {
     String general = of("program", input).subject();
     // house: only the wording of the message depends on its text
     String message = String.valueOf(failure.getMessage());

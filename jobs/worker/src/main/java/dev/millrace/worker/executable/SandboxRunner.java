@@ -53,7 +53,7 @@ record SandboxRunner(
                 });
       } finally {
         started
-            .shown()
+            .runFiles()
             .requireNoFailedReads(); // a failed read is the cause of what the process reports
       }
     } finally {
@@ -72,8 +72,8 @@ record SandboxRunner(
     Optional<StartedProcess> ready =
         options.unsandboxed() ? Optional.empty() : waiting.take(process);
     return ready.orElseGet(() ->
-        StartedProcess.of(
-            sandbox, process, options.unsandboxed(), views.show(process.inputs(), context)));
+        StartedProcess.start(
+            sandbox, process, options.unsandboxed(), views.expose(process.inputs(), context)));
   }
 
   private void requireSuccess(ProgramRun.Ended ended, TaskLimits limits) {
@@ -84,14 +84,14 @@ record SandboxRunner(
       case SandboxEnd.Exited(int code) -> failed("exit code " + code, ended);
       case SandboxEnd.Signalled(int signal) -> failed("signal " + signal, ended);
       case SandboxEnd.OutOfMemory _ ->
-          Shell.limit(
+          Shell.limitError(
                   name,
                   "it used more than its memory of " + ByteUnits.format(limits.memoryBytes()),
                   "--memory")
-              .withDetails(Shell.exceeded("memory", limits.memoryBytes()));
+              .withDetails(Shell.limitDetails("memory", limits.memoryBytes()));
       case SandboxEnd.OutOfTime _ ->
-          Shell.limit(name, "it took longer than " + limits.timeMillis() + " ms", "--time")
-              .withDetails(Shell.exceeded("time", limits.timeMillis()));
+          Shell.limitError(name, "it took longer than " + limits.timeMillis() + " ms", "--time")
+              .withDetails(Shell.limitDetails("time", limits.timeMillis()));
       case SandboxEnd.OutOfProcesses _ -> failed("too many threads", ended);
       case SandboxEnd.OutOfScratch _ -> Shell.outOfScratch(name, limits);
       case SandboxEnd.Refused refused -> Shell.refusal(name, refused);
@@ -99,7 +99,7 @@ record SandboxRunner(
   }
 
   private MillraceException failed(String end, ProgramRun.Ended ended) {
-    return Shell.failed(
+    return Shell.programError(
         name, Shell.withLastLine("its process ended with " + end, ended), "see 'millrace logs'");
   }
 }

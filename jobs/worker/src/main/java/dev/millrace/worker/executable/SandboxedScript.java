@@ -100,7 +100,7 @@ record SandboxedScript(
 
     private static void require(boolean fits) {
       if (!fits) {
-        throw Shell.failed(
+        throw Shell.programError(
             "program",
             "it left more than " + MAX_FILES + " files or " + ByteUnits.format(MAX_BYTES),
             "write less");

@@ -22,7 +22,7 @@ record SecondStage(Optional<String> reduce, List<Part> parts, Shell shell) imple
   /// @param headerBytes the length of a header that follows this range. These headers are merged,
   ///   and written before the first piece
   record Part(long from, long to, int headerBytes) {
-    static Part after(int skippedBytes) {
+    static Part skipping(int skippedBytes) {
       return new Part(skippedBytes, Long.MAX_VALUE, 0);
     }
   }

@@ -38,7 +38,7 @@ final class SharedPaths {
   /// Returns the writable shared folders that are mentioned, in alphabetical order.
   ///
   /// @param shipped the shipped files and folders. Only the beginning of each file is searched
-  static List<String> mentioned(boolean restricted, String command, List<Path> shipped) {
+  static List<String> foldersMentionedIn(boolean restricted, String command, List<Path> shipped) {
     Set<String> folders = new TreeSet<>();
     Stream.concat(
             Stream.of(command),

@@ -94,7 +94,7 @@ final class Shell {
   private final Environments environments;
 
   /// The paths at which the job's environment was created, once a run has unpacked it.
-  private volatile List<Path> prefixes = List.of();
+  private volatile List<Path> environmentPrefixes = List.of();
 
   /// Whether the job's environment is a container image, once a run has unpacked it.
   private volatile boolean inImage;
@@ -156,7 +156,7 @@ final class Shell {
     Map<String, String> environment = environment(input);
     environment.put("MILLRACE_PIECE", Integer.toString(context.task()));
     run(command, environment, describeRun(input), feed, files, context);
-    files.requireWhole();
+    files.requireComplete();
   }
 
   /// Records any shared temporary folders ([SharedPaths]) that the job mentions, for a warning. If
@@ -167,7 +167,7 @@ final class Shell {
       return command;
     }
     List<String> mentioned = sharedPaths.computeIfAbsent(command, this::findSharedPaths);
-    mentioned.forEach(folder -> context.add(RunNotes.SHARED_FOLDER + folder, 1));
+    mentioned.forEach(folder -> context.addToCounter(RunNotes.SHARED_FOLDER + folder, 1));
     return mentioned.isEmpty() || options.unsandboxed() ? command : "umask 077; " + command;
   }
 
@@ -177,7 +177,7 @@ final class Shell {
     if (restricted && !options.requiredSandbox().trusted()) {
       return List.of();
     }
-    return SharedPaths.mentioned(
+    return SharedPaths.foldersMentionedIn(
         restricted,
         command + "\n" + String.join("\n", settings.environment().values()),
         shipped.stream().map(files::localPath).toList());
@@ -233,12 +233,12 @@ final class Shell {
     Optional<InputFile> input =
         feed instanceof InputByName(InputFile file) ? Optional.of(file) : Optional.empty();
     ProgramRun.Ended ended;
-    try (Environments.Hold held =
+    try (Environments.Hold environmentHold =
             settings.environmentArchive().map(it -> environments.hold(it, context)).orElse(null);
-        RunFiles shown = viewer.show(input, context)) {
-      environment.putAll(shown.environment());
-      if (held != null) {
-        held.unpacked().variables().forEach(environment::putIfAbsent);
+        RunFiles runFiles = viewer.show(input, context)) {
+      environment.putAll(runFiles.environment());
+      if (environmentHold != null) {
+        environmentHold.unpacked().variables().forEach(environment::putIfAbsent);
       }
       setThreadCounts(environment);
       boolean sendsFiles = sink instanceof FolderFiles;
@@ -248,38 +248,42 @@ final class Shell {
       String line = guardSharedPaths(command, context);
       List<String> script =
           sendsFiles ? FolderFiles.bashArguments(line, settings.okStatuses()) : List.of();
-      Optional<UnpackedImage> image = held == null ? Optional.empty() : held.image();
+      Optional<UnpackedImage> image =
+          environmentHold == null ? Optional.empty() : environmentHold.image();
       inImage = image.isPresent();
       SandboxRequest request =
           (image.isPresent()
                   ? imageRequest(image.get(), line, script, environment, limits)
                   : hostRequest(line, script, environment, limits))
-              .with(shown.folders());
-      if (held != null && image.isEmpty()) {
-        request = request.in(held.unpacked().folder());
-        prefixes = held.unpacked().folder().prefixes();
-        held.unpacked().note().ifPresent(note -> RunNotes.report(List.of(note), context));
+              .withFolders(runFiles.folders());
+      if (environmentHold != null && image.isEmpty()) {
+        request = request.withEnvironment(environmentHold.unpacked().folder());
+        environmentPrefixes = environmentHold.unpacked().folder().prefixes();
+        environmentHold
+            .unpacked()
+            .note()
+            .ifPresent(note -> RunNotes.report(List.of(note), context));
       }
-      if (!hasNamespaces() && RealPaths.affects(request)) {
-        context.add(RunNotes.REAL_PATHS, 1);
+      if (!hasNamespaces() && RealPaths.mentionsFixedFolder(request)) {
+        context.addToCounter(RunNotes.REAL_PATHS, 1);
       }
       RunningProgram running =
           sandbox.start(
               request,
               new CommandRun(
-                  shown.isSingleUse() ? Optional.empty() : Optional.of(context.job().toString()),
+                  runFiles.isSingleUse() ? Optional.empty() : Optional.of(context.job().toString()),
                   sendsFiles
                       ? Optional.empty()
                       : Optional.of(DiscardedFiles.wrapper(settings.okStatuses()))));
       ended = new ProgramRun(running, context, limits.outputBytes()).run(feed, sink);
-      shown.requireNoFailedReads();
+      runFiles.requireNoFailedReads();
     }
     if (ended.wroteTooMuch()) {
-      throw limit(
+      throw limitError(
               what,
               "it wrote more than " + ByteUnits.format(limits.outputBytes()) + " to its output",
               "--max-output")
-          .withDetails(exceeded("output", limits.outputBytes()));
+          .withDetails(limitDetails("output", limits.outputBytes()));
     }
     // For a job with output files, the script of [FolderFiles] has already checked the command's
     // status against `--ok-status`, so the script's own status must be 0.
@@ -290,10 +294,10 @@ final class Shell {
   /// Sets the libraries' thread counts to the job's number of cores, or to the user's OpenMP thread
   /// count if one is set.
   private void setThreadCounts(Map<String, String> environment) {
-    String own = environment.getOrDefault(THREADS, "");
+    String userThreadCount = environment.getOrDefault(THREADS, "");
     String count =
-        own.matches("[1-9]\\d{0,3}")
-            ? own
+        userThreadCount.matches("[1-9]\\d{0,3}")
+            ? userThreadCount
             : Integer.toString((int) Math.ceil(options.limits().milliCores() / MILLI));
     THREAD_COUNTS.forEach(name -> environment.putIfAbsent(name, count));
   }
@@ -342,13 +346,14 @@ final class Shell {
       TaskLimits limits) {
     List<String> words =
         image
-            .words(command)
+            .shellArguments(command)
             .orElseThrow(() ->
                 EnvironmentSetup.refused(
                     settings.environmentArchive().orElseThrow(),
                     "the image has neither bash nor sh, and a command needs a shell: use a variant of the image that has one"));
     if (!shipped.isEmpty()) {
-      environment.merge("PATH", String.join(":", shippedPath()), (own, first) -> first + ":" + own);
+      environment.merge(
+          "PATH", String.join(":", shippedPath()), (imagePath, first) -> first + ":" + imagePath);
     }
     Map<String, String> standard = new HashMap<>(SandboxRequest.standardEnvironment());
     standard.remove("LC_CTYPE");
@@ -358,7 +363,7 @@ final class Shell {
       environment.put("MILLRACE_OUT", REAL_OUTPUT_FOLDER);
       root = root.withSupervisor(HostTools.command("bash", script.toArray(String[]::new)));
     }
-    return request(words, environment, limits).in(root);
+    return request(words, environment, limits).withEnvironment(root);
   }
 
   private SandboxRequest request(
@@ -393,13 +398,13 @@ final class Shell {
       }
       case SandboxEnd.Signalled(int signal) -> throw signalled(what, signal, ended);
       case SandboxEnd.OutOfMemory _ ->
-          throw limit(
+          throw limitError(
                   what,
                   "it used more than its memory of %s%s"
                       .formatted(
                           ByteUnits.format(limits.memoryBytes()), scratchHint(ended, limits)),
                   "--memory")
-              .withDetails(exceeded("memory", limits.memoryBytes()));
+              .withDetails(limitDetails("memory", limits.memoryBytes()));
       case SandboxEnd.OutOfTime _ -> {
         String why =
             "it took longer than "
@@ -409,15 +414,16 @@ final class Shell {
                     ? " (the command had exited, but its background processes kept running)"
                     : "");
         throw ended.reached().equals(Optional.of(ReachedLimit.PROCESSES))
-            ? limit(what, withLastLine(why, ended), "--processes, or --time")
-            : limit(what, why, "--time").withDetails(exceeded("time", limits.timeMillis()));
+            ? limitError(what, withLastLine(why, ended), "--processes, or --time")
+            : limitError(what, why, "--time")
+                .withDetails(limitDetails("time", limits.timeMillis()));
       }
       case SandboxEnd.OutOfProcesses _ ->
-          throw limit(
+          throw limitError(
                   what,
                   "it had more than " + limits.processes() + " processes and threads",
                   "--processes")
-              .withDetails(exceeded("process", limits.processes()));
+              .withDetails(limitDetails("process", limits.processes()));
       case SandboxEnd.OutOfScratch _ -> throw outOfScratch(what, limits);
       case SandboxEnd.Refused refused -> throw refusal(what, refused);
     }
@@ -458,7 +464,7 @@ final class Shell {
     details.put("exitCode", Integer.toString(code));
     details.put(ErrorInfo.REASON, missing.isPresent() ? "command-not-found" : "exit-code");
     missing.ifPresent(command -> details.put("command", command));
-    return failed(
+    return programError(
             what,
             withLastLine("exit code " + code, ended),
             hint.orElseGet(() -> remedy(code, ended)))
@@ -471,9 +477,9 @@ final class Shell {
             ? Optional.of(
                 "let the command after the pipe read to the end, as sed -n 1,10p does and head does not")
             : ended.reached().map(ReachedLimit::remedy);
-    return failed(
+    return programError(
             what,
-            withLastLine("ended by signal " + signal + Signals.name(signal), ended),
+            withLastLine("ended by signal " + signal + Signals.nameSuffix(signal), ended),
             hint.orElse("correct the program"))
         .withDetails(details(ended, hint))
         .with(ErrorInfo.REASON, "signal")
@@ -518,7 +524,7 @@ final class Shell {
         !options.unsandboxed() && sandbox.report().level() == SandboxLevel.RESTRICTED;
     return settings
         .environmentArchive()
-        .flatMap(_ -> NamespaceHints.ofEnvironment(ended.errorTail(), prefixes))
+        .flatMap(_ -> NamespaceHints.ofEnvironment(ended.errorTail(), environmentPrefixes))
         .or(() -> NamespaceHints.of(ended.lastLine(), ended.errorTail(), restricted));
   }
 
@@ -534,15 +540,15 @@ final class Shell {
   }
 
   static MillraceException outOfScratch(String what, TaskLimits limits) {
-    return limit(
+    return limitError(
             what,
             "its temporary files exceeded " + ByteUnits.format(limits.scratchBytes()),
             "--scratch")
-        .withDetails(exceeded("scratch", limits.scratchBytes()));
+        .withDetails(limitDetails("scratch", limits.scratchBytes()));
   }
 
   /// The details of a run that was stopped at a limit.
-  static Map<String, String> exceeded(String resource, long limit) {
+  static Map<String, String> limitDetails(String resource, long limit) {
     return Map.of(ErrorInfo.REASON, resource + "-limit", "limit", Long.toString(limit));
   }
 
@@ -552,11 +558,11 @@ final class Shell {
         what + ": its sandbox refused: " + refused.why() + ": see 'millrace doctor'");
   }
 
-  static MillraceException failed(String what, String why, String remedy) {
+  static MillraceException programError(String what, String why, String remedy) {
     return new MillraceException(ErrorCode.PROGRAM_FAILED, what + ": " + why + ": " + remedy);
   }
 
-  static MillraceException limit(String what, String why, String option) {
+  static MillraceException limitError(String what, String why, String option) {
     return new MillraceException(
         ErrorCode.LIMIT_HIT, what + ": " + why + ": allow more with " + option);
   }

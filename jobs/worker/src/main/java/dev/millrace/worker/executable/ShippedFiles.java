@@ -39,7 +39,7 @@ public final class ShippedFiles {
     volatile OptionalLong sizeBytes = OptionalLong.empty();
 
     int users;
-    boolean usedLately;
+    boolean usedSinceLastSweep;
 
     Copy(Path path) {
       this.path = path;
@@ -60,7 +60,7 @@ public final class ShippedFiles {
       synchronized (ShippedFiles.this) {
         for (Copy copy : held) {
           copy.users--;
-          copy.usedLately = true;
+          copy.usedSinceLastSweep = true;
         }
       }
     }
@@ -169,10 +169,10 @@ public final class ShippedFiles {
   /// @throws MillraceException IO_ERROR
   public synchronized void removeIdle() {
     for (Copy copy : idle()) {
-      if (!copy.usedLately) {
+      if (!copy.usedSinceLastSweep) {
         remove(copy);
       }
-      copy.usedLately = false;
+      copy.usedSinceLastSweep = false;
     }
   }
 

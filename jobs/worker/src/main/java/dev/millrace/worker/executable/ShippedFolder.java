@@ -35,7 +35,7 @@ final class ShippedFolder {
 
   private final String name;
   private final byte[] buffer = new byte[BUFFER_BYTES];
-  private long leftBytes = Shipped.FOLDER_BYTES;
+  private long remainingByteAllowance = Shipped.FOLDER_BYTES;
 
   private ShippedFolder(String name) {
     this.name = name;
@@ -52,7 +52,7 @@ final class ShippedFolder {
       try {
         folder.write(zip, part);
         Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
-        return Shipped.FOLDER_BYTES - folder.leftBytes;
+        return Shipped.FOLDER_BYTES - folder.remainingByteAllowance;
       } finally {
         Folders.remove(part);
       }
@@ -97,8 +97,8 @@ final class ShippedFolder {
     try (InputStream in = zip.getInputStream(entry);
         OutputStream out = Files.newOutputStream(path, StandardOpenOption.CREATE_NEW)) {
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-        leftBytes -= count;
-        if (leftBytes < 0) {
+        remainingByteAllowance -= count;
+        if (remainingByteAllowance < 0) {
           throw refused("it has more than " + ByteUnits.format(Shipped.FOLDER_BYTES));
         }
         out.write(buffer, 0, count);

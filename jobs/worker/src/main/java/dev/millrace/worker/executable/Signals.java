@@ -11,7 +11,7 @@ final class Signals {
   private Signals() {}
 
   /// Returns a text such as ` (KILL)`, which is empty for a signal without a common name.
-  static String name(int signal) {
+  static String nameSuffix(int signal) {
     String name =
         switch (signal) {
           case 1 -> "HUP";

@@ -11,23 +11,23 @@ import java.util.List;
 import java.util.Optional;
 
 /// A [Subprocess] in its sandbox, with the stored files that it sees.
-record StartedProcess(RunningProgram running, RunFiles shown) implements AutoCloseable {
-  /// Starts a process. Takes ownership of `shown`, even if the start fails.
-  static StartedProcess of(
-      Sandbox sandbox, Subprocess process, boolean unsandboxed, RunFiles shown) {
+record StartedProcess(RunningProgram running, RunFiles runFiles) implements AutoCloseable {
+  /// Starts a process. Takes ownership of `runFiles`, even if the start fails.
+  static StartedProcess start(
+      Sandbox sandbox, Subprocess process, boolean unsandboxed, RunFiles runFiles) {
     try {
       var request =
           new SandboxRequest(
               process.command(),
-              shown.environment(),
+              runFiles.environment(),
               files(process),
               Shell.sandboxLimits(process.limits()),
               unsandboxed,
-              shown.folders(),
+              runFiles.folders(),
               Optional.empty());
-      return new StartedProcess(sandbox.start(request), shown);
+      return new StartedProcess(sandbox.start(request), runFiles);
     } catch (RuntimeException | Error e) {
-      shown.close();
+      runFiles.close();
       throw e;
     }
   }
@@ -44,7 +44,7 @@ record StartedProcess(RunningProgram running, RunFiles shown) implements AutoClo
 
   @Override
   public void close() {
-    try (shown) {
+    try (runFiles) {
       running.close();
     }
   }

@@ -20,13 +20,13 @@ import java.util.Optional;
 /// a single task. The scheduler also creates one, but only to plan the job.
 ///
 /// @param image the stored container image
-/// @param notLimited the resources whose limits this machine can't enforce
+/// @param unenforcedLimits the resources whose limits this machine can't enforce
 public record StepCall(
     Step step,
     Optional<ObjectRef> image,
     JobOptions options,
     Machine machine,
-    List<String> notLimited)
+    List<String> unenforcedLimits)
     implements Call {
   /// The worker's components that are needed to run steps.
   ///
@@ -48,10 +48,10 @@ public record StepCall(
   /// Workers use a `StepRun` instead.
   @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) {
-    throw notHere();
+    throw notOnClusterWorker();
   }
 
-  public static MillraceException notHere() {
+  public static MillraceException notOnClusterWorker() {
     return new MillraceException(
         ErrorCode.UNSUPPORTED, "step: only the workers of the cluster run steps: submit it there");
   }

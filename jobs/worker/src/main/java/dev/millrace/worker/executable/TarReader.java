@@ -62,7 +62,7 @@ final class TarReader {
 
   private final InputStream in;
   private final byte[] header = new byte[BLOCK_BYTES];
-  private long left;
+  private long unreadEntryBytes;
   private long padding;
 
   TarReader(InputStream in) {
@@ -72,8 +72,8 @@ final class TarReader {
   /// Returns the next entry, or empty at the end of the archive. Any unread bytes of the current
   /// entry are skipped.
   Optional<Entry> next() throws IOException {
-    skip(left + padding);
-    left = 0;
+    skip(unreadEntryBytes + padding);
+    unreadEntryBytes = 0;
     padding = 0;
     if (!readHeader()) {
       return Optional.empty();
@@ -88,7 +88,7 @@ final class TarReader {
     Kind kind = kind();
     long size = attributes.size().isPresent() ? attributes.size().get() : number(SIZE, SIZE_BYTES);
     if (kind == Kind.FILE) {
-      left = size;
+      unreadEntryBytes = size;
       padding = -size & (BLOCK_BYTES - 1);
     } else if (size != 0) {
       throw new IOException("an entry that is not a file has bytes");
@@ -98,14 +98,14 @@ final class TarReader {
 
   /// Reads bytes of the current entry; -1 at its end.
   int read(byte[] target) throws IOException {
-    if (left == 0) {
+    if (unreadEntryBytes == 0) {
       return -1;
     }
-    int n = in.read(target, 0, (int) Math.min(target.length, left));
+    int n = in.read(target, 0, (int) Math.min(target.length, unreadEntryBytes));
     if (n < 0) {
       throw new IOException("it ends within a file");
     }
-    left -= n;
+    unreadEntryBytes -= n;
     return n;
   }
 

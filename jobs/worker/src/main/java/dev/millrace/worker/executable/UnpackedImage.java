@@ -64,7 +64,7 @@ public record UnpackedImage(
 
   /// Returns the arguments that run a command line in the image's shell, or empty if it has no
   /// shell.
-  Optional<List<String>> words(String commandLine) {
+  Optional<List<String>> shellArguments(String commandLine) {
     return shell.map(program -> List.of(program, "-c", STRICT_MODE + commandLine));
   }
 }

@@ -78,7 +78,7 @@ public final class WaitingProcesses implements AutoCloseable {
     Shape shape = Shape.of(process);
     for (Waiting one : remove(other -> other.shape().equals(shape))) {
       try {
-        if (one.started().running().restartTime()) {
+        if (one.started().running().restartTimeLimit()) {
           one.inputs().ifPresent(inputs -> inputs.fill(process.inputs()));
           return Optional.of(one.started());
         }
@@ -104,10 +104,11 @@ public final class WaitingProcesses implements AutoCloseable {
 
   private void start(Shape shape) {
     try {
-      Optional<EmptyInputs> inputs = shape.hasInputs() ? views.showLater() : Optional.empty();
+      Optional<EmptyInputs> inputs =
+          shape.hasInputs() ? views.prepareEmptyInputs() : Optional.empty();
       if (inputs.isPresent() == shape.hasInputs()) {
         RunFiles shown = inputs.map(EmptyInputs::files).orElseGet(RunFiles::new);
-        add(shape, StartedProcess.of(sandbox, shape.process(), false, shown), inputs)
+        add(shape, StartedProcess.start(sandbox, shape.process(), false, shown), inputs)
             .ifPresent(oldest -> oldest.started().close());
       }
     } catch (RuntimeException e) {
@@ -149,7 +150,8 @@ public final class WaitingProcesses implements AutoCloseable {
   /// others.
   public void removeIdle() {
     long round = nextRound();
-    remove(one -> round - one.round() >= MAX_IDLE_ROUNDS || !one.started().running().restartTime())
+    remove(one ->
+            round - one.round() >= MAX_IDLE_ROUNDS || !one.started().running().restartTimeLimit())
         .forEach(one -> one.started().close());
   }
 

@@ -38,11 +38,11 @@ final class GuardedOutput extends OutputStream {
       return;
     }
     flushBuffer();
-    call.ask(WRITE_ACTION, () -> output.write(source, offset, length));
+    call.serveRequest(WRITE_ACTION, () -> output.write(source, offset, length));
   }
 
   private void ensureBufferSpace() {
-    call.requireOwnThread(WRITE_ACTION);
+    call.requireCallThread(WRITE_ACTION);
     if (buffer.length == 0) {
       buffer = new byte[BUFFER_BYTES];
     }
@@ -55,7 +55,7 @@ final class GuardedOutput extends OutputStream {
   /// returned.
   void flushBuffer() {
     if (filled > 0) {
-      call.ask(WRITE_ACTION, () -> output.write(buffer, 0, filled));
+      call.serveRequest(WRITE_ACTION, () -> output.write(buffer, 0, filled));
       filled = 0; // Reset last: the plug-in may catch a stack overflow and go on.
     }
   }

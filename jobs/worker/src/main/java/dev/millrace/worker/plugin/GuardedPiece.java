@@ -40,7 +40,7 @@ final class GuardedPiece implements Piece {
     this.input = input;
     this.context = context;
     this.segments = input.segments().stream().<Segment>map(GuardedSegment::new).toList();
-    this.inputs = context.inputs();
+    this.inputs = context.inputCount();
   }
 
   @Override
@@ -55,8 +55,8 @@ final class GuardedPiece implements Piece {
 
   @Override
   public void check() {
-    if (call.isOwnThread() && clock.nanoTime() - checkedNanos >= CHECK_NANOS) {
-      call.ask("it called check()", context::check);
+    if (call.isCallThread() && clock.nanoTime() - checkedNanos >= CHECK_NANOS) {
+      call.serveRequest("it called check()", context::check);
       checkedNanos = clock.nanoTime();
     }
     call.throwIfStopped();
@@ -70,7 +70,7 @@ final class GuardedPiece implements Piece {
 
   @Override
   public <T extends AutoCloseable> T kept(Class<T> type, Supplier<T> make) {
-    call.requireOwnThread("it called kept()");
+    call.requireCallThread("it called kept()");
     T thing = kept.get(type, make);
     if (thing == null) {
       throw call.failure("its supplier for kept(" + type.getName() + ") returned null");
@@ -143,7 +143,7 @@ final class GuardedPiece implements Piece {
         return 0;
       }
       int[] count = {0};
-      call.ask("it read", () -> count[0] = source.read(position, target, offset, length));
+      call.serveRequest("it read", () -> count[0] = source.read(position, target, offset, length));
       position += count[0];
       return count[0] == 0 ? -1 : count[0];
     }

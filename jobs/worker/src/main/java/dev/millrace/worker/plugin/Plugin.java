@@ -27,7 +27,7 @@ final class Plugin {
   private final ClassLoader loader;
   private final Timeouts timeouts;
   private final Executor threads;
-  private final AtomicInteger leftBehind = new AtomicInteger();
+  private final AtomicInteger abandonedCalls = new AtomicInteger();
 
   /// How long a node waits for a plug-in.
   ///
@@ -36,7 +36,7 @@ final class Plugin {
   /// @param stopNanos the time allowed for stopping work that is no longer needed. It is less than
   ///   the time that a job waits for its tasks to stop
   record Timeouts(long responseNanos, long stopNanos) {
-    static final Timeouts USUAL = new Timeouts(10_000_000_000L, 1_000_000_000L);
+    static final Timeouts DEFAULT = new Timeouts(10_000_000_000L, 1_000_000_000L);
   }
 
   /// @param jar the file name of the plug-in's jar
@@ -91,7 +91,7 @@ final class Plugin {
 
   /// Rejects a new call while too many abandoned calls are still running.
   void requireFewAbandonedCalls(String instruction) {
-    int count = leftBehind.get();
+    int count = abandonedCalls.get();
     if (count >= MAX_ABANDONED_CALLS) {
       throw new MillraceException(
           ErrorCode.PLUGIN_FAILED,
@@ -101,7 +101,7 @@ final class Plugin {
   }
 
   void callAbandoned(String instruction, String step, @Nullable Thread thread) {
-    int count = leftBehind.incrementAndGet();
+    int count = abandonedCalls.incrementAndGet();
     LOG.error(
         "event=plugin-left-behind plugin={} instruction={} step={} thread={} count={} reason=\"it was stopped and doesn't end: it may keep a processor busy until the node is restarted\"",
         jar,
@@ -112,7 +112,7 @@ final class Plugin {
   }
 
   void abandonedCallEnded(String instruction, String step) {
-    leftBehind.decrementAndGet();
+    abandonedCalls.decrementAndGet();
     LOG.info(
         "event=plugin-ended-after-all plugin={} instruction={} step={}", jar, instruction, step);
   }

@@ -54,7 +54,7 @@ final class PluginFailure extends Exception {
   }
 
   /// Describes the exception and its causes.
-  String chain() {
+  String describeWithCauses() {
     StringBuilder text = new StringBuilder(String.valueOf(getMessage()));
     for (Throwable e = getCause(); e != null; e = e.getCause()) {
       text.append(" (by ").append(e.getMessage()).append(')');

@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// The plug-in reaches Millrace only through *requests*, such as reading or writing, which go
-/// through [#ask]. When the call is *stopped*, all further requests fail in the same way, and the
-/// result is ignored. So a call that is *left behind* (abandoned) can continue to run, but can no
-/// longer use Millrace, and another thread may clean up after it.
+/// through [#serveRequest]. When the call is *stopped*, all further requests fail in the same way,
+/// and the result is ignored. So a call that is *left behind* (abandoned) can continue to run, but
+/// can no longer use Millrace, and another thread may clean up after it.
 ///
 /// @param <T> the type that the plug-in returns
 final class PluginInvocation<T> {
@@ -75,7 +75,7 @@ final class PluginInvocation<T> {
   private final ReentrantLock lock = new ReentrantLock(true);
 
   @GuardedBy("lock")
-  private boolean leftBehind;
+  private boolean abandoned;
 
   private volatile End<T> end = new Threw<>(PluginFailure.unknown());
   private volatile @Nullable Thread thread;
@@ -168,8 +168,8 @@ final class PluginInvocation<T> {
     } while (lock.isLocked());
     lock.lock();
     try {
-      leftBehind = ended.getCount() > 0;
-      if (leftBehind) {
+      abandoned = ended.getCount() > 0;
+      if (abandoned) {
         plugin.callAbandoned(instruction, step, thread);
         cleanUp.run();
       }
@@ -208,10 +208,10 @@ final class PluginInvocation<T> {
   }
 
   private void execute(Body<T> body) {
-    Thread own = Thread.currentThread();
-    ClassLoader before = own.getContextClassLoader();
-    own.setContextClassLoader(plugin.loader());
-    thread = own;
+    Thread currentThread = Thread.currentThread();
+    ClassLoader before = currentThread.getContextClassLoader();
+    currentThread.setContextClassLoader(plugin.loader());
+    thread = currentThread;
     try {
       end = new Returned<>(body.run());
     } catch (InstructionException e) {
@@ -222,7 +222,7 @@ final class PluginInvocation<T> {
       end = new Threw<>(PluginFailure.copyOf(e));
     } finally {
       thread = null;
-      own.setContextClassLoader(before);
+      currentThread.setContextClassLoader(before);
       Thread.interrupted(); // Clear any interrupt that the plug-in set.
       noteEnd();
     }
@@ -240,7 +240,7 @@ final class PluginInvocation<T> {
     lock.lock();
     try {
       ended.countDown();
-      if (leftBehind) {
+      if (abandoned) {
         plugin.abandonedCallEnded(instruction, step);
       }
     } finally {
@@ -255,17 +255,17 @@ final class PluginInvocation<T> {
   /// @throws MillraceException the failure of this or of an earlier request, CANCELLED, or
   ///   PLUGIN_FAILED on any other thread
   /// @throws StackOverflowError before anything is done, when the stack is almost full
-  void ask(String what, Request request) {
-    requireOwnThread(what);
+  void serveRequest(String what, Request request) {
+    requireCallThread(what);
     requireStack(FREE_FRAMES);
-    Thread own = Thread.currentThread();
-    ClassLoader pluginLoader = own.getContextClassLoader();
-    own.setContextClassLoader(PluginInvocation.class.getClassLoader());
+    Thread currentThread = Thread.currentThread();
+    ClassLoader pluginLoader = currentThread.getContextClassLoader();
+    currentThread.setContextClassLoader(PluginInvocation.class.getClassLoader());
     boolean interrupted = Thread.interrupted();
     serve(request);
-    own.setContextClassLoader(pluginLoader);
+    currentThread.setContextClassLoader(pluginLoader);
     if (interrupted) {
-      own.interrupt();
+      currentThread.interrupt();
     }
     throwIfStopped();
   }
@@ -308,16 +308,16 @@ final class PluginInvocation<T> {
   }
 
   /// Whether this is the thread of the call, and the call has not ended.
-  boolean isOwnThread() {
+  boolean isCallThread() {
     return Thread.currentThread().equals(thread);
   }
 
-  /// Throws unless [#isOwnThread] is true. The call is then also stopped, because its result would
+  /// Throws unless [#isCallThread] is true. The call is then also stopped, because its result would
   /// be missing the effect of the rejected request.
   ///
   /// @param what what the plug-in does, as in `it read`
-  void requireOwnThread(String what) {
-    if (!isOwnThread()) {
+  void requireCallThread(String what) {
+    if (!isCallThread()) {
       MillraceException failure = failure(what + " on a thread of its own, or after its end");
       stop(failure);
       throw failure;

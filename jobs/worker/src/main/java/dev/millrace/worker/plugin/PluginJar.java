@@ -196,10 +196,10 @@ final class PluginJar implements AutoCloseable {
       throw new Unusable(
           shown + " has more than " + MAX_OPTIONS + " options: leave some out", null, names);
     }
-    Set<String> typed = new HashSet<>();
+    Set<String> optionSpellings = new HashSet<>();
     for (Option option : instruction.options()) {
       for (String one : option.typed().isEmpty() ? List.of(option.name()) : option.typed()) {
-        if (!typed.add(one)) {
+        if (!optionSpellings.add(one)) {
           throw new Unusable(shown + " has two options '" + one + "': rename one", null, names);
         }
       }
@@ -218,7 +218,7 @@ final class PluginJar implements AutoCloseable {
       String prefix = "plug-in " + name() + ": ";
       return message.startsWith(prefix) ? message.substring(prefix.length()) : message;
     }
-    String chain = thrown.chain().replace(SERVICE_ERROR, "");
+    String chain = thrown.describeWithCauses().replace(SERVICE_ERROR, "");
     String remedy = "report it to its author";
     if (chain.contains("UnsupportedClassVersionError")) {
       remedy = "build it for Java " + Runtime.version().feature();

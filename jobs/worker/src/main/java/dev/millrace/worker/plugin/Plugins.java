@@ -29,7 +29,7 @@ public final class Plugins implements AutoCloseable {
 
   /// The names of built-in instructions that were added after release 0.2. An existing plug-in may
   /// already use one of them, and then overrides the built-in instruction.
-  private static final Set<String> REPLACEABLE = Set.of("archive", "sql");
+  private static final Set<String> OVERRIDABLE_NAMES = Set.of("archive", "sql");
 
   /// The maximum number of jars that are loaded. Any others are skipped.
   static final int MAX_JARS = 64;
@@ -38,7 +38,7 @@ public final class Plugins implements AutoCloseable {
   private final Map<String, Instruction> byName = new HashMap<>();
   private final Map<String, String> owners = new HashMap<>();
   private final Map<String, String> versions = new TreeMap<>();
-  private final List<SkippedPlugin> leftOut = new ArrayList<>();
+  private final List<SkippedPlugin> skipped = new ArrayList<>();
 
   private Plugins() {}
 
@@ -46,7 +46,7 @@ public final class Plugins implements AutoCloseable {
   ///
   /// @param builtIn the built-in instructions, whose names plug-ins can't use
   public static Plugins load(Path folder, Instructions builtIn) {
-    return load(folder, builtIn, Plugin.Timeouts.USUAL);
+    return load(folder, builtIn, Plugin.Timeouts.DEFAULT);
   }
 
   static Plugins load(Path folder, Instructions builtIn, Plugin.Timeouts timeouts) {
@@ -55,7 +55,7 @@ public final class Plugins implements AutoCloseable {
       plugins.byName.put(instruction.info().name(), instruction);
       plugins.owners.put(instruction.info().name(), BUILT_IN_OWNER);
     }
-    plugins.owners.keySet().removeAll(REPLACEABLE);
+    plugins.owners.keySet().removeAll(OVERRIDABLE_NAMES);
     List<Path> files = plugins.list(folder);
     for (int i = 0; i < files.size(); i++) {
       plugins.add(files.get(i), i < MAX_JARS, timeouts);
@@ -135,16 +135,16 @@ public final class Plugins implements AutoCloseable {
 
   private void leaveOut(String plugin, Set<String> names, String why) {
     LOG.warn("event=plugin-left-out plugin={} reason=\"{}\"", plugin, why);
-    leftOut.add(new SkippedPlugin(plugin, names, why));
+    skipped.add(new SkippedPlugin(plugin, names, why));
   }
 
   /// Millrace's own instructions and those of the plug-ins.
   public Instructions instructions() {
-    return new Instructions(byName.values(), leftOut);
+    return new Instructions(byName.values(), skipped);
   }
 
   /// Returns, for each instruction of these plug-ins, a digest of its jar.
-  public Map<String, String> versions() {
+  public Map<String, String> jarDigests() {
     return new TreeMap<>(versions);
   }
 

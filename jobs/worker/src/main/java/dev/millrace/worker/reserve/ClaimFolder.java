@@ -68,7 +68,7 @@ final class ClaimFolder {
 
   /// Returns the effective claims other than `own`, and deletes those of processes that have ended.
   /// A suspended process keeps its granted claims, but its waiting claims don't hold up others.
-  List<ResourceClaim> others(ClaimFile own) throws IOException {
+  List<ResourceClaim> otherClaims(ClaimFile own) throws IOException {
     List<ClaimFile> files;
     try (Stream<Path> entries = Files.list(path)) {
       files =
@@ -76,17 +76,17 @@ final class ClaimFolder {
               .flatMap(entry -> ClaimFile.parse(String.valueOf(entry.getFileName())).stream())
               .toList();
     }
-    List<ResourceClaim> counting = new ArrayList<>();
+    List<ResourceClaim> effective = new ArrayList<>();
     for (ClaimFile file : files) {
       boolean ofThisProcess =
           file.process() == own.process() && file.startTicks() == own.startTicks();
       if (ofThisProcess
           ? file.claim().arrival() != own.claim().arrival()
           : isEffectiveOrDelete(file)) {
-        counting.add(file.claim());
+        effective.add(file.claim());
       }
     }
-    return counting;
+    return effective;
   }
 
   private boolean isEffectiveOrDelete(ClaimFile file) throws IOException {

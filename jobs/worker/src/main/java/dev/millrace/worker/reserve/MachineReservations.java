@@ -59,9 +59,9 @@ public final class MachineReservations implements Reservations {
   /// Computes the capacity. Even the smallest machine fits one command with the default limits.
   static Resources capacityOf(MachineSize size, Resources configured) {
     long keptBytes = Math.max(MIN_SYSTEM_MEMORY_BYTES, size.memoryBytes() / SYSTEM_MEMORY_DIVISOR);
-    long usualBytes = Math.max(TaskLimits.USUAL.memoryBytes(), size.memoryBytes() - keptBytes);
+    long defaultBytes = Math.max(TaskLimits.USUAL.memoryBytes(), size.memoryBytes() - keptBytes);
     return new Resources(
-        configured.memoryBytes() > 0 ? configured.memoryBytes() : usualBytes,
+        configured.memoryBytes() > 0 ? configured.memoryBytes() : defaultBytes,
         configured.milliCores() > 0
             ? configured.milliCores()
             : size.processors() * Resources.ONE_CORE);
@@ -106,7 +106,7 @@ public final class MachineReservations implements Reservations {
   }
 
   private boolean grantable(ClaimFolder folder, ClaimFile own) throws IOException {
-    return own.claim().grantable(folder.others(own), capacity);
+    return own.claim().grantable(folder.otherClaims(own), capacity);
   }
 
   private boolean tryGrant(ClaimFolder folder, ClaimFile granted) throws IOException {

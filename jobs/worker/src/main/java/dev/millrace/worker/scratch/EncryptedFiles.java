@@ -55,9 +55,9 @@ final class EncryptedFiles implements AutoCloseable {
   }
 
   private RandomAccessFile file(long number) throws IOException {
-    RandomAccessFile known = open.get(number);
+    RandomAccessFile alreadyOpen = open.get(number);
     RandomAccessFile file =
-        known == null ? new RandomAccessFile(path(number).toFile(), "rw") : known;
+        alreadyOpen == null ? new RandomAccessFile(path(number).toFile(), "rw") : alreadyOpen;
     open.putLast(number, file);
     if (open.size() > MAX_OPEN) {
       open.sequencedValues().removeFirst().close();

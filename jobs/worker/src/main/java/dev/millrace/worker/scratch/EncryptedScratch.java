@@ -70,24 +70,25 @@ public final class EncryptedScratch implements DiskScratch {
 
   @Override
   public Optional<Folder> open(Path mountPoint, long sizeBytes) {
-    return mount(mountPoint).map(made -> show(made, newTree(sizeBytes, Upload.Source.NONE)));
+    return mount(mountPoint)
+        .map(mounted -> expose(mounted, newTree(sizeBytes, Upload.Source.NONE)));
   }
 
   /// Creates an empty tree that isn't visible yet. The caller closes it.
   ///
   /// @throws MillraceException IO_ERROR
   public ScratchTree newTree(long sizeBytes, Upload.Source uploads) {
-    var space = new ScratchSpace(disk, files(), heap, sizeBytes);
+    var space = new ScratchSpace(disk, createEncryptedFiles(), heap, sizeBytes);
     return new ScratchTree(space, cache, uploads, clock);
   }
 
   /// Makes a tree visible as a folder, or returns nothing if FUSE doesn't work. Removing the folder
   /// closes the tree.
-  public Optional<Folder> show(Path mountPoint, ScratchTree tree) {
-    return mount(mountPoint).map(made -> show(made, tree));
+  public Optional<Folder> expose(Path mountPoint, ScratchTree tree) {
+    return mount(mountPoint).map(mounted -> expose(mounted, tree));
   }
 
-  private static Folder show(InodeMount mount, ScratchTree tree) {
+  private static Folder expose(InodeMount mount, ScratchTree tree) {
     String name = randomName();
     return new Folder(
         mount.show(name, tree),
@@ -106,7 +107,7 @@ public final class EncryptedScratch implements DiskScratch {
 
   /// Creates the storage for one run. The scratch folder's parent isn't created, because it may be
   /// on a disk that isn't mounted.
-  private EncryptedFiles files() {
+  private EncryptedFiles createEncryptedFiles() {
     try {
       if (!Files.isDirectory(Objects.requireNonNull(disk.folder().getParent()))) {
         throw new NoSuchFileException(String.valueOf(disk.folder().getParent()));

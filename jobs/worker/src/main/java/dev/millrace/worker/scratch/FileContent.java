@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// from the store is not uploaded early again, so no access pattern copies it over and over.
 final class FileContent {
   /// The largest file that stays in memory. This saves creating a file on the disk.
-  private static final int MEMORY_BYTES = (int) (64 * ByteUnits.KIB);
+  private static final int MAX_IN_MEMORY_BYTES = (int) (64 * ByteUnits.KIB);
 
   /// The size at which a file that has only been appended to starts to be uploaded.
   static final long UPLOAD_AFTER_BYTES = 8 * ByteUnits.MIB;
@@ -60,7 +60,7 @@ final class FileContent {
     this.number = number;
   }
 
-  synchronized void startAs(StoredFile file) {
+  synchronized void initFromStored(StoredFile file) {
     memory = null;
     stored = file;
     sizeBytes = file.sizeBytes();
@@ -71,7 +71,7 @@ final class FileContent {
   }
 
   /// Returns the stored file if the bytes are in the store, first finishing any upload in progress.
-  synchronized Optional<StoredFile> inStore() {
+  synchronized Optional<StoredFile> finishUploadAndGetStored() {
     if (upload != null && stored == null) {
       stored = upload.finish();
     }
@@ -81,7 +81,7 @@ final class FileContent {
   /// Fills `target`, up to the end of the file. If the bytes are in the store, returns the stored
   /// file instead, so that the caller can fetch them without holding the lock.
   synchronized Optional<StoredFile> read(ByteBuffer target, long offset) {
-    Optional<StoredFile> remote = inStore();
+    Optional<StoredFile> remote = finishUploadAndGetStored();
     int length = Math.clamp(sizeBytes - offset, 0, target.remaining());
     if (remote.isEmpty() && length > 0) {
       if (memory != null) {
@@ -147,7 +147,7 @@ final class FileContent {
   /// Replaces stored bytes with a local copy of their beginning. A failure changes nothing.
   @GuardedBy("this")
   private void copyFromStore(long lengthBytes) {
-    StoredFile source = inStore().orElse(null);
+    StoredFile source = finishUploadAndGetStored().orElse(null);
     if (source == null) {
       return;
     }
@@ -162,7 +162,7 @@ final class FileContent {
       try {
         resizeLocally(0);
       } finally {
-        startAs(source);
+        initFromStored(source);
       }
       throw e;
     }
@@ -206,33 +206,33 @@ final class FileContent {
   @GuardedBy("this")
   private void resizeLocally(long newBytes) {
     space.accountForResize(sizeBytes, newBytes);
-    byte[] held = memory;
-    if (held == null) {
+    byte[] buffer = memory;
+    if (buffer == null) {
       if (newBytes < sizeBytes) {
         space.truncate(number, newBytes);
       }
     } else if (newBytes == 0) {
-      space.releaseMemory(held.length);
+      space.releaseMemory(buffer.length);
       memory = EMPTY;
-    } else if (newBytes <= held.length) {
-      Arrays.fill(held, (int) newBytes, (int) Math.max(newBytes, sizeBytes), (byte) 0);
+    } else if (newBytes <= buffer.length) {
+      Arrays.fill(buffer, (int) newBytes, (int) Math.max(newBytes, sizeBytes), (byte) 0);
     } else {
-      grow(held, newBytes);
+      grow(buffer, newBytes);
     }
     sizeBytes = newBytes;
   }
 
   @GuardedBy("this")
-  private void grow(byte[] held, long newBytes) {
-    int capacity = Math.clamp(Math.max(newBytes, 2L * held.length), 0, MEMORY_BYTES);
-    if (newBytes <= capacity && space.tryTakeMemory(capacity - held.length)) {
-      memory = Arrays.copyOf(held, capacity);
+  private void grow(byte[] buffer, long newBytes) {
+    int capacity = Math.clamp(Math.max(newBytes, 2L * buffer.length), 0, MAX_IN_MEMORY_BYTES);
+    if (newBytes <= capacity && space.tryTakeMemory(capacity - buffer.length)) {
+      memory = Arrays.copyOf(buffer, capacity);
       return;
     }
     if (sizeBytes > 0) {
-      space.write(number, ByteBuffer.wrap(held, 0, (int) sizeBytes), 0);
+      space.write(number, ByteBuffer.wrap(buffer, 0, (int) sizeBytes), 0);
     }
-    space.releaseMemory(held.length);
+    space.releaseMemory(buffer.length);
     memory = null;
   }
 
@@ -256,7 +256,7 @@ final class FileContent {
         sink.write(source.array(), source.arrayOffset() + source.position(), source.remaining());
         return;
       }
-      byte[] block = new byte[Math.min(source.remaining(), MEMORY_BYTES)];
+      byte[] block = new byte[Math.min(source.remaining(), MAX_IN_MEMORY_BYTES)];
       while (source.hasRemaining()) {
         int length = Math.min(block.length, source.remaining());
         source.get(block, 0, length);

@@ -27,7 +27,7 @@ final class Inode {
   boolean attributesPending;
 
   /// The inode's most recent parent folder and name. The root is its own parent.
-  Inode folder = this;
+  Inode parent = this;
 
   String name = "";
 
@@ -67,7 +67,7 @@ final class Inode {
   /// One of the inode's absolute paths. It may be out of date if the file had hard links.
   String path() {
     StringBuilder path = new StringBuilder();
-    for (Inode at = this; at.folder != at; at = at.folder) {
+    for (Inode at = this; at.parent != at; at = at.parent) {
       path.insert(0, at.name).insert(0, '/');
     }
     return path.toString();

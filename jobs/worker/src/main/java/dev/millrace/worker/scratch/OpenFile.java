@@ -45,7 +45,7 @@ final class OpenFile implements FileTree.Handle {
       } catch (MillraceException e) {
         // A concurrent write may have moved the bytes to local storage and discarded their upload.
         // In that case, read them again.
-        if (file.content.inStore().equals(stored)) {
+        if (file.content.finishUploadAndGetStored().equals(stored)) {
           throw e;
         }
       }
@@ -85,6 +85,6 @@ final class OpenFile implements FileTree.Handle {
   @Override
   public void close() {
     closeReader();
-    tree.closed(file);
+    tree.onHandleClosed(file);
   }
 }

@@ -83,7 +83,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     inode.attributesPending = true;
     inode.contentsPending = inode.kind != Entry.Kind.FILE;
     if (inode.kind != Entry.Kind.FOLDER) {
-      inode.content.startAs(stored);
+      inode.content.initFromStored(stored);
     }
     return inode;
   }
@@ -191,7 +191,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     Inode replaced = children(folder).containsKey(name) ? unlink(folder, name) : null;
     folder.children.put(name, inode);
     inode.links++;
-    inode.folder = folder;
+    inode.parent = folder;
     inode.name = name;
     return replaced;
   }
@@ -222,7 +222,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     return inode.links == 0 && inode.handles == 0;
   }
 
-  private Node referenced(Inode inode) {
+  private Node addKernelReference(Inode inode) {
     withAttributesLoaded(inode).references++;
     return node(inode);
   }
@@ -233,7 +233,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
 
   @Override
   public synchronized Optional<Node> lookUp(int folder, String name) {
-    return Optional.ofNullable(children(inode(folder)).get(name)).map(this::referenced);
+    return Optional.ofNullable(children(inode(folder)).get(name)).map(this::addKernelReference);
   }
 
   @Override
@@ -255,7 +255,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     Inode folder = inode(number);
     Map<String, Node> names = new LinkedHashMap<>();
     names.put(".", node(folder));
-    names.put("..", node(folder.folder));
+    names.put("..", node(folder.parent));
     children(folder).forEach((name, inode) -> names.put(name, node(inode)));
     return names;
   }
@@ -319,7 +319,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
       if (truncate) {
         file.origin = null;
       } else if (file.origin != null) {
-        file.origin.opened();
+        file.origin.noteOpened();
       }
       return new OpenFile(this, file, space, cache);
     }
@@ -327,7 +327,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
 
   /// Closes one handle of a file. After the last one, the file's upload is finished, or its bytes
   /// are freed if it has been deleted.
-  void closed(Inode file) {
+  void onHandleClosed(Inode file) {
     boolean last;
     synchronized (this) {
       space.releaseHeap(HANDLE_BYTES);
@@ -335,7 +335,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     }
     if (last) {
       freeIfUnused(file);
-      var _ = space.withStore(file.content::inStore);
+      var _ = space.withStore(file.content::finishUploadAndGetStored);
     }
   }
 
@@ -364,7 +364,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     synchronized (this) {
       file = requireWritable(number);
       if (sizeBytes > 0 && file.origin != null) {
-        file.origin.opened();
+        file.origin.noteOpened();
       }
     }
     change(file, content -> content.resize(sizeBytes));
@@ -375,16 +375,16 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     Inode parent = changeFolder(folder);
     Inode inode = newInode(kind, mode, now());
     add(parent, name, inode);
-    return referenced(inode);
+    return addKernelReference(inode);
   }
 
   @Override
-  public synchronized Node makeLink(int folder, String name, String target) {
+  public synchronized Node makeSymlink(int folder, String name, String target) {
     Inode parent = changeFolder(folder);
     Inode inode = newInode(Entry.Kind.LINK, ALL_PERMISSIONS, now());
     inode.target = target;
     add(parent, name, inode);
-    return referenced(inode);
+    return addKernelReference(inode);
   }
 
   /// Creates a hard link. In a container, a read-only or individually attached file would be on
@@ -398,7 +398,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
       throw Errno.EXDEV.errnoException();
     }
     add(parent, name, inode);
-    return referenced(inode);
+    return addKernelReference(inode);
   }
 
   @Override
@@ -514,9 +514,9 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     }
 
     @Override
-    public Optional<StoredFile> source() {
+    public Optional<StoredFile> storedEquivalent() {
       if (inode.kind == Entry.Kind.FILE) {
-        return inode.content.inStore();
+        return inode.content.finishUploadAndGetStored();
       }
       synchronized (ScratchTree.this) {
         boolean unchanged = inode.contentsPending || inode.kind == Entry.Kind.LINK;

@@ -33,10 +33,10 @@ public interface TreeEntry extends StoredFile {
 
   /// Returns the stored entry or finished [Upload] that has exactly the same bytes, if there is
   /// one. A folder returns its stored folder as long as nothing in it can have changed.
-  Optional<StoredFile> source();
+  Optional<StoredFile> storedEquivalent();
 
   /// Notes that a program has opened this file and can see its bytes.
-  default void opened() {}
+  default void noteOpened() {}
 
   @Override
   default long sizeBytes() {

@@ -36,7 +36,7 @@ final class JobCpuAccounting {
   /// The most CPU time that one report can charge beyond the time for which the slot was held.
   static final long MAX_EXTRA_CPU_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  private final Map<JobId, JobCpuUsage> present = new LinkedHashMap<>();
+  private final Map<JobId, JobCpuUsage> activeJobs = new LinkedHashMap<>();
   private final Map<JobId, JobCpuUsage> idle =
       new LinkedHashMap<>() {
         @Override
@@ -49,7 +49,7 @@ final class JobCpuAccounting {
   private final long[] virtualServedNanos = new long[QueueLevels.COUNT];
   private long virtualPaceNanos;
   private long settledNanos;
-  private long opened;
+  private long accountsCreated;
 
   /// The scheduling order. The level that is furthest behind its target comes first, and the lower
   /// level wins a tie. Within a level, the job that has been served least comes first.
@@ -57,8 +57,8 @@ final class JobCpuAccounting {
       Comparator.<JobCpuUsage>comparingLong(usage -> paceNanos(usage.level))
           .thenComparingInt(usage -> usage.level)
           .thenComparingLong(usage -> usage.servedNanos)
-          .thenComparingLong(usage -> usage.turn)
-          .thenComparingLong(usage -> usage.number);
+          .thenComparingLong(usage -> usage.lastGrantNumber)
+          .thenComparingLong(usage -> usage.arrivalNumber);
 
   JobCpuAccounting(int slots, long now) {
     this.slots = slots;
@@ -70,39 +70,39 @@ final class JobCpuAccounting {
   }
 
   /// The time up to which all accounts are up to date.
-  long settledNanos() {
+  long chargedUntilNanos() {
     return settledNanos;
   }
 
   /// Registers a new task of a job, and returns the job's account. The job's earlier usage is
   /// preserved.
   JobCpuUsage open(JobId job, Priority priority) {
-    JobCpuUsage usage = present.get(job);
+    JobCpuUsage usage = activeJobs.get(job);
     if (usage == null) {
       usage = idle.remove(job);
       if (usage == null) {
-        usage = new JobCpuUsage(job, ++opened, priority);
+        usage = new JobCpuUsage(job, ++accountsCreated, priority);
       }
-      present.put(job, usage);
+      activeJobs.put(job, usage);
     }
     if (usage.priority != priority) {
       usage.priority = priority;
       relevel(usage);
     }
-    usage.pipelines++;
+    usage.tasks++;
     return usage;
   }
 
   /// Records that one of the job's tasks has ended.
   void close(JobCpuUsage usage) {
-    usage.pipelines--;
-    if (usage.pipelines == 0) {
+    usage.tasks--;
+    if (usage.tasks == 0) {
       Check.that(
           usage.waiting + usage.running == 0 && usage.unreportedNanos == 0,
           "job %s: %d ns unreported at its end",
           usage.job,
           usage.unreportedNanos);
-      present.remove(usage.job);
+      activeJobs.remove(usage.job);
       idle.put(usage.job, usage);
     }
   }
@@ -141,7 +141,7 @@ final class JobCpuAccounting {
     Check.that(passed >= 0, "time went back by %d ns", -passed);
     settledNanos = now;
     if (passed > 0) {
-      for (JobCpuUsage usage : present.values()) {
+      for (JobCpuUsage usage : activeJobs.values()) {
         if (usage.running > 0) {
           chargeSlotTime(usage, passed * usage.running, contended);
         }
@@ -196,7 +196,7 @@ final class JobCpuAccounting {
   /// @param heldNanos the slot time that the job's tasks have held but not reported
   void verify(JobCpuUsage usage, long heldNanos) {
     JobId job = usage.job;
-    Check.that(present.get(job) == usage, "job %s: not known", job);
+    Check.that(activeJobs.get(job) == usage, "job %s: not known", job);
     Check.that(!idle.containsKey(job), "job %s: idle with pipelines", job);
     Check.that(
         usage.unreportedNanos == heldNanos,
@@ -228,7 +228,8 @@ final class JobCpuAccounting {
 
   /// Checks that `usages` are exactly the accounts of the jobs that have tasks on this worker.
   void verify(Set<JobCpuUsage> usages) {
-    Check.that(Set.copyOf(present.values()).equals(usages), "%d jobs present", present.size());
+    Check.that(
+        Set.copyOf(activeJobs.values()).equals(usages), "%d jobs present", activeJobs.size());
     Check.that(idle.size() <= MAX_IDLE_JOBS, "%d idle jobs", idle.size());
   }
 }

@@ -13,12 +13,12 @@ final class JobCpuUsage {
   final JobId job;
 
   /// Breaks ties between otherwise equal jobs. The job with the lower number came first.
-  final long number;
+  final long arrivalNumber;
 
   Priority priority;
 
   /// The number of the job's tasks on this worker.
-  int pipelines;
+  int tasks;
 
   /// The number of those tasks that are waiting for a slot.
   int waiting;
@@ -41,11 +41,11 @@ final class JobCpuUsage {
   long servedNanos;
 
   /// The sequence number of the job's latest slot grant, or 0 before the first.
-  long turn;
+  long lastGrantNumber;
 
-  JobCpuUsage(JobId job, long number, Priority priority) {
+  JobCpuUsage(JobId job, long arrivalNumber, Priority priority) {
     this.job = job;
-    this.number = number;
+    this.arrivalNumber = arrivalNumber;
     this.priority = priority;
   }
 

@@ -96,12 +96,12 @@ public final class SliceGate {
     }
   }
 
-  /// Returns whether the task must now yield its slot by calling [#giveWay]. If not, and its
+  /// Returns whether the task must now yield its slot by calling [#yieldSlot]. If not, and its
   /// quantum (time slice) is over, another quantum begins.
   ///
   /// @param cpuNanos the CPU time used since the task's last report. If empty, its time in the slot
   ///   counts instead
-  boolean asksToGiveWay(SlotHandle handle, OptionalLong cpuNanos) {
+  boolean mustYield(SlotHandle handle, OptionalLong cpuNanos) {
     lock.lock();
     try {
       SliceQueue.Entry entry = runningEntry(handle);
@@ -110,10 +110,10 @@ public final class SliceGate {
       }
       long now = clock.nanoTime();
       report(entry, cpuNanos, now);
-      if (queue.givesWay(entry, now)) {
+      if (queue.shouldYield(entry, now)) {
         return true;
       }
-      queue.renew(entry, now);
+      queue.renewQuantum(entry, now);
       grantAndSignal(now);
       return false;
     } finally {
@@ -124,7 +124,7 @@ public final class SliceGate {
   /// Releases the slot and waits for another one.
   ///
   /// @return the time waited, in nanoseconds
-  long giveWay(SlotHandle handle) {
+  long yieldSlot(SlotHandle handle) {
     lock.lock();
     try {
       SliceQueue.Entry entry = runningEntry(handle);
@@ -139,11 +139,11 @@ public final class SliceGate {
     }
   }
 
-  /// Releases the slot until [#comeBack] is called.
+  /// Releases the slot until [#reacquireSlot] is called.
   ///
-  /// @param cpuNanos see [#asksToGiveWay]
+  /// @param cpuNanos see [#mustYield]
   /// @return false if the task isn't running
-  boolean goOutside(SlotHandle handle, OptionalLong cpuNanos) {
+  boolean releaseSlotTemporarily(SlotHandle handle, OptionalLong cpuNanos) {
     lock.lock();
     try {
       SliceQueue.Entry entry = runningEntry(handle);
@@ -163,7 +163,7 @@ public final class SliceGate {
   /// Waits for a slot again after `goOutside`.
   ///
   /// @return the time waited, in nanoseconds
-  long comeBack(SlotHandle handle) {
+  long reacquireSlot(SlotHandle handle) {
     lock.lock();
     try {
       SliceQueue.Entry entry = handle.entry;
@@ -251,7 +251,7 @@ public final class SliceGate {
       granted.slot = entry.slot();
       granted.changed.signal();
     }
-    queue.plan(now);
+    queue.updateCheckTimes(now);
     contended = queue.contended();
     if (contended) {
       handles.values().forEach(SlotHandle::unpark);

@@ -71,12 +71,12 @@ final class SliceQueue {
     private final long arrival;
     private State state = State.WAITING;
     private int slot;
-    private boolean cameBack;
+    private boolean returnedFromOutside;
     private boolean askedToYield; // whether it must yield at its next check
     private long quantumStartNanos; // when its quantum began
     private long heldFromNanos;
     private long heldNanos; // unreported time before heldFromNanos
-    private volatile long lookNanos;
+    private volatile long nextCheckNanos;
 
     private Entry(JobCpuUsage usage, long arrival) {
       this.usage = usage;
@@ -99,7 +99,7 @@ final class SliceQueue {
 
     /// The time at which the pipeline must next check whether to yield. Any thread may read it.
     long nextCheckNanos() {
-      return lookNanos;
+      return nextCheckNanos;
     }
 
     /// How long the entry held its slot since its last report.
@@ -156,11 +156,11 @@ final class SliceQueue {
           entries.stream().filter(entry -> entry.state == State.WAITING).min(order).orElseThrow();
       accounting.dispatched(next.usage);
       move(next, State.RUNNING, now);
-      next.cameBack = false;
+      next.returnedFromOutside = false;
       next.askedToYield = false;
       next.quantumStartNanos = now;
-      next.lookNanos = next.quantumEndNanos();
-      next.usage.turn = ++turns;
+      next.nextCheckNanos = next.quantumEndNanos();
+      next.usage.lastGrantNumber = ++turns;
       granted.add(next);
     }
     return granted;
@@ -178,7 +178,7 @@ final class SliceQueue {
   }
 
   /// Whether a pipeline that is RUNNING or LATE has to yield now.
-  boolean givesWay(Entry entry, long now) {
+  boolean shouldYield(Entry entry, long now) {
     chargeUpTo(now);
     return entry.state == State.LATE || mustYield(entry, now);
   }
@@ -190,10 +190,10 @@ final class SliceQueue {
   /// The number of waiting pipelines to which this one has to yield.
   private int waitersAhead(Entry entry, long now) {
     int count = 0;
-    boolean over = now - entry.quantumEndNanos() >= 0;
+    boolean quantumEnded = now - entry.quantumEndNanos() >= 0;
     for (Entry other : entries) {
       if (other.state == State.WAITING
-          && (over || cannotWaitFor(entry, other))
+          && (quantumEnded || cannotWaitFor(entry, other))
           && order.compare(other, entry) < 0) {
         count++;
       }
@@ -204,12 +204,13 @@ final class SliceQueue {
   /// Whether `other` is urgent enough to preempt `running` within its quantum, provided that it
   /// also ranks ahead. See "Preemption" in the class comment.
   private static boolean cannotWaitFor(Entry running, Entry other) {
-    long less = running.usage.chargedNanos() - other.usage.chargedNanos();
-    return other.cameBack || (other.usage.level == 0 && less >= QueueLevels.SMALL_QUANTUM_NANOS);
+    long usageGapNanos = running.usage.chargedNanos() - other.usage.chargedNanos();
+    return other.returnedFromOutside
+        || (other.usage.level == 0 && usageGapNanos >= QueueLevels.SMALL_QUANTUM_NANOS);
   }
 
   /// Begins another quantum in the same slot, if the current quantum has ended.
-  void renew(Entry entry, long now) {
+  void renewQuantum(Entry entry, long now) {
     Check.that(entry.state == State.RUNNING, "renewed in %s", entry.state);
     if (now - entry.quantumEndNanos() >= 0) {
       accounting.dispatched(entry.usage);
@@ -219,19 +220,19 @@ final class SliceQueue {
 
   /// Releases a pipeline's slot, and queues it for another.
   void requeue(Entry entry, long now) {
-    requireAtWork(entry);
+    requireRunningOrLate(entry);
     chargeUpTo(now);
     move(entry, State.WAITING, now);
   }
 
   /// Releases a pipeline's slot without queueing it.
   void goOutside(Entry entry, long now) {
-    requireAtWork(entry);
+    requireRunningOrLate(entry);
     chargeUpTo(now);
     move(entry, State.OUTSIDE, now);
   }
 
-  private static void requireAtWork(Entry entry) {
+  private static void requireRunningOrLate(Entry entry) {
     Check.that(
         entry.state == State.RUNNING || entry.state == State.LATE, "not at work: %s", entry.state);
   }
@@ -240,7 +241,7 @@ final class SliceQueue {
   void comeBack(Entry entry, long now) {
     Check.that(entry.state == State.OUTSIDE, "back from %s", entry.state);
     chargeUpTo(now);
-    entry.cameBack = true;
+    entry.returnedFromOutside = true;
     move(entry, State.WAITING, now);
   }
 
@@ -265,7 +266,7 @@ final class SliceQueue {
     int revoked = 0;
     for (Entry entry : entries) {
       if (entry.state == State.RUNNING
-          && now - entry.lookNanos >= LATE_NANOS
+          && now - entry.nextCheckNanos >= LATE_NANOS
           && revoked < waitersAhead(entry, now)) {
         move(entry, State.LATE, now);
         revoked++;
@@ -276,11 +277,11 @@ final class SliceQueue {
 
   /// Sets the time at which each running pipeline must next check whether to yield. Call this after
   /// every other change.
-  void plan(long now) {
+  void updateCheckTimes(long now) {
     chargeUpTo(now);
     for (Entry entry : entries) {
       if (entry.state == State.RUNNING) {
-        entry.lookNanos = nextCheckTime(entry, now);
+        entry.nextCheckNanos = nextCheckTime(entry, now);
       }
     }
   }
@@ -289,7 +290,7 @@ final class SliceQueue {
     boolean askedToYield = entry.askedToYield;
     entry.askedToYield = mustYield(entry, now);
     if (entry.askedToYield) {
-      return askedToYield && entry.lookNanos - now < 0 ? entry.lookNanos : now;
+      return askedToYield && entry.nextCheckNanos - now < 0 ? entry.nextCheckNanos : now;
     }
     long left = entry.quantumEndNanos() - now;
     boolean urgentWaiter =
@@ -304,7 +305,7 @@ final class SliceQueue {
     long soonest = QueueLevels.QUANTUM_NANOS;
     for (Entry entry : entries) {
       if (entry.state == State.RUNNING) {
-        soonest = Math.min(soonest, entry.lookNanos + LATE_NANOS - now);
+        soonest = Math.min(soonest, entry.nextCheckNanos + LATE_NANOS - now);
       }
     }
     return now + Math.max(soonest, 0);
@@ -374,21 +375,23 @@ final class SliceQueue {
     }
     byJob.forEach((usage, all) -> {
       long held = 0;
-      int wanting = 0;
-      int having = 0;
+      int waitingCount = 0;
+      int runningCount = 0;
       for (Entry entry : all) {
-        held += entry.heldNanos(accounting.settledNanos());
-        wanting += entry.state == State.WAITING ? 1 : 0;
-        having += entry.state == State.RUNNING ? 1 : 0;
+        held += entry.heldNanos(accounting.chargedUntilNanos());
+        waitingCount += entry.state == State.WAITING ? 1 : 0;
+        runningCount += entry.state == State.RUNNING ? 1 : 0;
       }
       Check.that(
-          usage.pipelines == all.size() && usage.waiting == wanting && usage.running == having,
+          usage.tasks == all.size()
+              && usage.waiting == waitingCount
+              && usage.running == runningCount,
           "job %s: %d of %d pipelines, %d waiting, %d running",
           usage.job,
           all.size(),
-          usage.pipelines,
-          wanting,
-          having);
+          usage.tasks,
+          waitingCount,
+          runningCount);
       accounting.verify(usage, held);
     });
     accounting.verify(byJob.keySet());

@@ -45,8 +45,8 @@ public final class SlotHandle {
   private @Nullable Thread owner;
   private @Nullable ExternalWork externalWork;
   private OptionalLong threadCpuNanos = OptionalLong.empty();
-  private long companionCpuNanos;
-  private long dismissedCpuNanos;
+  private long lastExternalCpuNanos;
+  private long unreportedExternalCpuNanos;
   private long waitedNanos;
   private long chargedCpuNanos;
 
@@ -75,7 +75,7 @@ public final class SlotHandle {
     SliceQueue.Entry current = entry;
     if (current != null
         && gate.now() - current.nextCheckNanos() >= 0
-        && gate.asksToGiveWay(this, takeCpuNanos())) {
+        && gate.mustYield(this, takeCpuNanos())) {
       giveWay();
     }
   }
@@ -102,12 +102,12 @@ public final class SlotHandle {
   private void giveWay() {
     ExternalWork other = externalWork;
     if (other == null) {
-      waitedNanos += gate.giveWay(this);
+      waitedNanos += gate.yieldSlot(this);
       return;
     }
     other.suspend();
     try {
-      waitedNanos += gate.giveWay(this);
+      waitedNanos += gate.yieldSlot(this);
     } finally {
       other.resume();
     }
@@ -119,14 +119,14 @@ public final class SlotHandle {
     if (!gate.contended()
         || !Thread.currentThread().equals(owner)
         || externalWork != null
-        || !gate.goOutside(this, takeCpuNanos())) {
+        || !gate.releaseSlotTemporarily(this, takeCpuNanos())) {
       action.run();
       return;
     }
     try {
       action.run();
     } finally {
-      waitedNanos += gate.comeBack(this);
+      waitedNanos += gate.reacquireSlot(this);
     }
   }
 
@@ -153,13 +153,13 @@ public final class SlotHandle {
   /// and which is suspended while the pipeline has no slot. Only one can be attached at a time.
   public void attachExternalWork(ExternalWork other) {
     Check.that(externalWork == null, "a second companion");
-    companionCpuNanos = other.cpuNanos();
+    lastExternalCpuNanos = other.cpuNanos();
     externalWork = other;
   }
 
   /// Detaches the external work, keeping the CPU time that it used.
-  public void dismissCompanion() {
-    dismissedCpuNanos += takeCompanionNanos();
+  public void detachExternalWork() {
+    unreportedExternalCpuNanos += takeExternalCpuNanos();
     externalWork = null;
   }
 
@@ -173,9 +173,9 @@ public final class SlotHandle {
     if (!isCurrentThread()) {
       return chargedCpuNanos;
     }
-    dismissedCpuNanos += takeCompanionNanos();
+    unreportedExternalCpuNanos += takeExternalCpuNanos();
     return chargedCpuNanos
-        + dismissedCpuNanos
+        + unreportedExternalCpuNanos
         + gate.cpu().ofThisThread().orElse(0)
         - threadCpuNanos.orElse(0);
   }
@@ -196,21 +196,21 @@ public final class SlotHandle {
   private OptionalLong takeCpuNanos() {
     OptionalLong before = threadCpuNanos;
     threadCpuNanos = gate.cpu().ofThisThread();
-    long externalNanos = takeCompanionNanos() + dismissedCpuNanos;
-    dismissedCpuNanos = 0;
+    long externalNanos = takeExternalCpuNanos() + unreportedExternalCpuNanos;
+    unreportedExternalCpuNanos = 0;
     chargedCpuNanos += threadCpuNanos.orElse(0) - before.orElse(0) + externalNanos;
     return before.isPresent() && threadCpuNanos.isPresent()
         ? OptionalLong.of(threadCpuNanos.getAsLong() - before.getAsLong() + externalNanos)
         : OptionalLong.empty();
   }
 
-  private long takeCompanionNanos() {
+  private long takeExternalCpuNanos() {
     ExternalWork other = externalWork;
     if (other == null) {
       return 0;
     }
-    long before = companionCpuNanos;
-    companionCpuNanos = Math.max(before, other.cpuNanos());
-    return companionCpuNanos - before;
+    long before = lastExternalCpuNanos;
+    lastExternalCpuNanos = Math.max(before, other.cpuNanos());
+    return lastExternalCpuNanos - before;
   }
 }

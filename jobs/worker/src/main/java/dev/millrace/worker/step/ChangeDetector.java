@@ -98,7 +98,7 @@ final class ChangeDetector {
 
   private void compareFile(ObjectKey key, @Nullable TreeEntry before, TreeEntry after) {
     FileAttributes attributes = attributes(after.entry());
-    if (after.source().orElse(null) instanceof Snapshot.PinnedFile source) {
+    if (after.storedEquivalent().orElse(null) instanceof Snapshot.PinnedFile source) {
       if (!source.equals(before) || !attributes.equals(attributes(source.entry()))) {
         recordWrittenKey(key);
         copied.add(new Copied(key, source.version(), attributes));
@@ -111,14 +111,14 @@ final class ChangeDetector {
 
   /// Records the changes in a folder and below it.
   ///
-  /// @param bound whether this is the bound folder itself, which may not have existed before
+  /// @param isBindRoot whether this is the bound folder itself, which may not have existed before
   private void compareFolder(
       String path,
       String prefix,
       Snapshot.@Nullable Folder before,
       TreeEntry after,
-      boolean bound) {
-    if (before != null && after.source().equals(Optional.of(before))) {
+      boolean isBindRoot) {
+    if (before != null && after.storedEquivalent().equals(Optional.of(before))) {
       return;
     }
     if (!prefix.isEmpty()) {
@@ -126,22 +126,22 @@ final class ChangeDetector {
     }
     Map<String, ? extends TreeEntry> old = before == null ? Map.of() : before.children();
     Entry entry = after.entry();
-    Map<String, ? extends TreeEntry> now = after.children();
+    Map<String, ? extends TreeEntry> current = after.children();
     Set<String> names = new TreeSet<>(old.keySet());
-    names.addAll(now.keySet());
+    names.addAll(current.keySet());
     boolean hasChildren = false;
     for (String name : names) {
       hasChildren |=
           mountPoints.contains(path + "/" + name)
               ? old.containsKey(name)
-              : compare(path + "/" + name, prefix + name, old.get(name), now.get(name));
+              : compare(path + "/" + name, prefix + name, old.get(name), current.get(name));
     }
     int oldMode = before == null ? Snapshot.FOLDER_MODE : before.entry().mode();
     boolean needsMarker = (entry.mode() & FileAttributes.MODE_BITS) != oldMode;
     if (!hasChildren && before != null && before.hasMarker()) {
       needsMarker |= !entry.modified().equals(before.entry().modified());
     } else if (!hasChildren) {
-      needsMarker |= !bound || !old.isEmpty();
+      needsMarker |= !isBindRoot || !old.isEmpty();
     }
     if (needsMarker && !prefix.isEmpty() && !writtenKeys.contains(new ObjectKey(prefix))) {
       recordWrittenKey(new ObjectKey(prefix));

@@ -38,9 +38,9 @@ final class Concurrently {
             .toList();
     work.run();
     others.forEach(thread -> Waits.uninterrupted(thread::join));
-    RuntimeException why = failure.get();
-    if (why != null) {
-      throw why;
+    RuntimeException firstFailure = failure.get();
+    if (firstFailure != null) {
+      throw firstFailure;
     }
     return IntStream.range(0, items.size()).mapToObj(results::get).toList();
   }

@@ -31,7 +31,8 @@ final class MountPoints {
     for (String path : paths) {
       points.add(
           foldersAbove(path)
-              .filter(folder -> vacant.computeIfAbsent(folder, _ -> isVacant(folder, image)))
+              .filter(
+                  folder -> vacant.computeIfAbsent(folder, _ -> isMissingOrEmpty(folder, image)))
               .findFirst()
               .orElse(path));
     }
@@ -44,12 +45,12 @@ final class MountPoints {
         .map(end -> path.substring(0, end));
   }
 
-  private static boolean isVacant(String path, ImageFiles image) {
+  private static boolean isMissingOrEmpty(String path, ImageFiles image) {
     Optional<Path> real = image.resolve(Path.of(path));
     if (real.isEmpty()) {
       return true;
     }
-    if (!image.folder(Path.of(path)).equals(Optional.of(Path.of(path)))) {
+    if (!image.resolveFolder(Path.of(path)).equals(Optional.of(Path.of(path)))) {
       return false;
     }
     try (Stream<Path> names = Files.list(image.root().resolve(path.substring(1)))) {

@@ -134,12 +134,12 @@ final class Snapshot implements AutoCloseable {
     }
 
     @Override
-    public Optional<StoredFile> source() {
+    public Optional<StoredFile> storedEquivalent() {
       return Optional.of(this);
     }
 
     @Override
-    public void opened() {
+    public void noteOpened() {
       opened.add(version());
     }
 
@@ -149,8 +149,8 @@ final class Snapshot implements AutoCloseable {
           deadline.call(
               Text.printable(ref.key().value()),
               progress -> {
-                StoredFile known = bytes;
-                StoredFile file = known == null ? opener.apply(ref) : known;
+                StoredFile cached = bytes;
+                StoredFile file = cached == null ? opener.apply(ref) : cached;
                 // An open small file holds its bytes in memory, so caching all of them would fill
                 // the heap.
                 bytes = entry.sizeBytes() > Limits.INLINE_BYTES ? file : null;
@@ -246,7 +246,7 @@ final class Snapshot implements AutoCloseable {
     }
 
     @Override
-    public Optional<StoredFile> source() {
+    public Optional<StoredFile> storedEquivalent() {
       return Optional.of(this);
     }
 

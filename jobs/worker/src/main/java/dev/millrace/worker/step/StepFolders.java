@@ -83,12 +83,12 @@ final class StepFolders implements AutoCloseable {
   ///
   /// @param progress is called regularly while files are copied
   ImageRoot mountIn(ImageRoot image, String workingFolder, Runnable progress) {
-    return withTreeFailure(() -> {
+    return runCheckingTree(() -> {
       var files = new ImageFiles(image.host());
       attachAll();
       NavigableSet<String> needed = new TreeSet<>(paths);
       if (mountPointOf(workingFolder).isPresent()
-          || files.folder(Path.of(workingFolder)).isEmpty()) {
+          || files.resolveFolder(Path.of(workingFolder)).isEmpty()) {
         tree.makeFolders(workingFolder);
         needed.add(workingFolder);
       }
@@ -119,7 +119,7 @@ final class StepFolders implements AutoCloseable {
 
   /// Exposes the tree through FUSE, or else as a copy, and returns the local path of its root.
   private Path expose(Runnable progress) {
-    mounted = scratch.show(sandbox.scratchMountPoint(), tree).orElse(null);
+    mounted = scratch.expose(sandbox.scratchMountPoint(), tree).orElse(null);
     if (mounted != null) {
       return mounted.path();
     }
@@ -130,7 +130,7 @@ final class StepFolders implements AutoCloseable {
 
   /// Returns the sandbox mount for a path of the tree. It is writable if the path, or any bind or
   /// temporary folder below it, is writable.
-  private Bind mount(Path host, String path) {
+  private Bind mount(Path hostRoot, String path) {
     Entry.Kind kind = tree.root().find(path).orElseThrow().kind();
     if (kind == Entry.Kind.LINK) {
       // bubblewrap would follow the link, and mount whatever it leads to on this machine.
@@ -141,7 +141,7 @@ final class StepFolders implements AutoCloseable {
     boolean writable =
         !isReadOnly(path)
             || paths.subSet(path + "/", path + "0").stream().anyMatch(inner -> !isReadOnly(inner));
-    return new Bind(host.resolve(path.substring(1)), path, kind == Entry.Kind.FOLDER, writable);
+    return new Bind(hostRoot.resolve(path.substring(1)), path, kind == Entry.Kind.FOLDER, writable);
   }
 
   /// Returns the innermost bind or temporary folder that contains this path.
@@ -162,12 +162,12 @@ final class StepFolders implements AutoCloseable {
         .map(binds::get)
         .map(bind -> bind.key() + path.substring(bind.path().length()).replaceFirst("^/", ""))
         .filter(key -> key.getBytes(StandardCharsets.UTF_8).length <= Limits.KEY_BYTES)
-        .flatMap(key -> writer.beginEarly(new ObjectKey(key)));
+        .flatMap(key -> writer.beginEarlyUpload(new ObjectKey(key)));
   }
 
   /// Returns what the command has changed. All of its processes must have ended.
   ChangeDetector changes() {
-    return withTreeFailure(() -> {
+    return runCheckingTree(() -> {
       var changes = new ChangeDetector(paths);
       TreeEntry root = copy == null ? tree.root() : copy.root();
       for (Step.Bind bind : step.writableBinds()) {
@@ -191,7 +191,7 @@ final class StepFolders implements AutoCloseable {
 
   /// Runs work that uses the tree. If the tree has had a disk or store failure, that failure is
   /// thrown as the real cause.
-  <T> T withTreeFailure(Supplier<T> work) {
+  <T> T runCheckingTree(Supplier<T> work) {
     try {
       requireIntact();
       T result = work.get();

@@ -48,7 +48,7 @@ public final class StepRun {
   /// @throws MillraceException CANCELLED, and the failures of the store and the disk
   public StepReport execute(TaskData data, StepWriter writer, Log stdoutLog, TaskContext context) {
     if (machine.scratch().isEmpty()) {
-      throw StepCall.notHere();
+      throw StepCall.notOnClusterWorker();
     }
     StepWriter.Version stdout = writer.beginStream("stdout");
     StepWriter.Version stderr = writer.beginStream("stderr");
@@ -59,7 +59,7 @@ public final class StepRun {
             context,
             logged(stdout, stdoutLog),
             logged(stderr, context::log));
-    try (var snapshot = new Snapshot(data::listBound, file -> open(data, file));
+    try (var snapshot = new Snapshot(data::listMounted, file -> open(data, file));
         Environments.Hold held =
             machine.environments().hold(image.orElseThrow(StepRun::noImage), context);
         var folders =
@@ -76,11 +76,11 @@ public final class StepRun {
       try {
         root = folders.mountIn(unpacked.root(), workingFolder(unpacked), context::check);
       } catch (MillraceException e) {
-        int status = container.refuse(e);
+        int status = container.reportStartFailure(e);
         return new StepReport(
             status,
             Optional.empty(),
-            stderr.asStream(),
+            stderr.finishStream(),
             List.of(),
             List.of(),
             List.of(),
@@ -91,9 +91,9 @@ public final class StepRun {
       ChangeDetector changes = folders.changes();
       return new StepReport(
           status,
-          stdout.asStream(),
-          stderr.asStream(),
-          folders.withTreeFailure(() -> writer.store(changes.newFiles())),
+          stdout.finishStream(),
+          stderr.finishStream(),
+          folders.runCheckingTree(() -> writer.store(changes.newFiles())),
           changes.copied(),
           changes.removed(),
           snapshot.opened());
@@ -101,7 +101,7 @@ public final class StepRun {
   }
 
   private static StoredFile open(TaskData data, ObjectRef file) {
-    return new DataFile(data, data.shipped(file));
+    return new DataFile(data, data.additionalFile(file));
   }
 
   private static MillraceException noImage() {

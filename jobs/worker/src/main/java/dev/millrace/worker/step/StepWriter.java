@@ -77,7 +77,7 @@ public final class StepWriter implements AutoCloseable {
 
   /// Starts uploading a file that the command is still writing, unless too many uploads are in
   /// progress.
-  Optional<Upload> beginEarly(ObjectKey key) {
+  Optional<Upload> beginEarlyUpload(ObjectKey key) {
     return nextIndex.get() < MAX_EARLY_VERSIONS && earlyUploads.tryAcquire()
         ? Optional.of(new Version(key, false, false, earlyUploads::release))
         : Optional.empty();
@@ -100,8 +100,9 @@ public final class StepWriter implements AutoCloseable {
     for (ChangeDetector.NewFile file : files) {
       long sizeBytes = file.content().sizeBytes();
       // Of several hard links to an uploaded file, only one can have its chunks.
-      if (file.content().source().orElse(null) instanceof Version early && used.add(early)) {
-        written.add(early.as(file.key(), file.attributes()));
+      if (file.content().storedEquivalent().orElse(null) instanceof Version early
+          && used.add(early)) {
+        written.add(early.finishAs(file.key(), file.attributes()));
       } else if (sizeBytes <= Limits.INLINE_BYTES
           && (inlineBytes += sizeBytes + INLINE_OVERHEAD_BYTES) <= StepReport.MAX_INLINE_BYTES) {
         inline.add(file);
@@ -121,7 +122,7 @@ public final class StepWriter implements AutoCloseable {
     if (sizeBytes > 0) {
       file.content().transferTo(0, sizeBytes, version);
     }
-    return version.as(file.key(), file.attributes());
+    return version.finishAs(file.key(), file.attributes());
   }
 
   /// Transfers ownership of a report's content to the task's result, so that closing this writer
@@ -211,17 +212,17 @@ public final class StepWriter implements AutoCloseable {
     }
 
     /// Ends the version, and describes it under its final name.
-    Written as(ObjectKey key, FileAttributes attributes) {
-      ContentWriter.Written end = finished();
+    Written finishAs(ObjectKey key, FileAttributes attributes) {
+      ContentWriter.Written result = finished();
       return new Written(
-          key, output.version(), end.sizeBytes(), end.md5(), end.content(), attributes);
+          key, output.version(), result.sizeBytes(), result.md5(), result.content(), attributes);
     }
 
     /// Ends a standard stream. An empty one is not stored.
-    Optional<Written> asStream() {
+    Optional<Written> finishStream() {
       return sizeBytes() == 0
           ? Optional.empty()
-          : Optional.of(as(output.key(), FileAttributes.NONE));
+          : Optional.of(finishAs(output.key(), FileAttributes.NONE));
     }
 
     @Override

@@ -92,8 +92,8 @@ final class TreeCopy implements AutoCloseable {
         try (OutputStream out = Files.newOutputStream(to, StandardOpenOption.CREATE_NEW)) {
           from.transferTo(0, from.sizeBytes(), out);
         }
-        if (from.source().orElse(null) instanceof TreeEntry stored) {
-          stored.opened();
+        if (from.storedEquivalent().orElse(null) instanceof TreeEntry stored) {
+          stored.noteOpened();
         }
       }
     }
@@ -108,7 +108,7 @@ final class TreeCopy implements AutoCloseable {
     }
     if (entry.kind() != Entry.Kind.FOLDER) {
       Map<String, Object> fingerprint = new OnDisk(to).fingerprint;
-      from.source().ifPresent(source -> originals.put(fingerprint, source));
+      from.storedEquivalent().ifPresent(source -> originals.put(fingerprint, source));
     }
   }
 
@@ -167,7 +167,7 @@ final class TreeCopy implements AutoCloseable {
     }
 
     @Override
-    public Optional<StoredFile> source() {
+    public Optional<StoredFile> storedEquivalent() {
       return Optional.ofNullable(originals.get(fingerprint));
     }
 
@@ -181,7 +181,7 @@ final class TreeCopy implements AutoCloseable {
 
     private Map<String, TreeEntry> list() {
       Map<String, TreeEntry> found = new TreeMap<>();
-      try (Stream<Path> names = Files.list(readable())) {
+      try (Stream<Path> names = Files.list(makeReadable())) {
         for (Path child : names.toList()) {
           String name = child.getFileName().toString();
           if (!path.resolve(name).equals(child)) {
@@ -199,7 +199,7 @@ final class TreeCopy implements AutoCloseable {
 
     /// Returns the path, after restoring the owner's permissions if the command has taken them
     /// away.
-    private Path readable() throws IOException {
+    private Path makeReadable() throws IOException {
       if (!Files.isReadable(path) || (Files.isDirectory(path) && !Files.isExecutable(path))) {
         Files.setAttribute(path, "unix:mode", OWNER_BITS);
       }
@@ -214,7 +214,7 @@ final class TreeCopy implements AutoCloseable {
           sink.write(target, (int) offset, (int) Math.min(length, target.length - offset));
           return;
         }
-        try (InputStream in = Files.newInputStream(readable(), NOFOLLOW_LINKS)) {
+        try (InputStream in = Files.newInputStream(makeReadable(), NOFOLLOW_LINKS)) {
           in.skipNBytes(offset);
           for (long left = length; left > 0; left -= BUFFER_BYTES) {
             sink.write(in.readNBytes((int) Math.min(BUFFER_BYTES, left)));

@@ -10,10 +10,10 @@ public final class EmptyInputs {
   private final View view;
   private final RunFiles files = new RunFiles();
 
-  EmptyInputs(MountedView placed, Path folder, String inside) {
-    this.view = placed.view();
-    files.set(Subprocess.INPUTS, inside);
-    files.add(view, folder, inside, placed::close);
+  EmptyInputs(MountedView mountedView, Path folder, String inside) {
+    this.view = mountedView.view();
+    files.setVariable(Subprocess.INPUTS, inside);
+    files.add(view, folder, inside, mountedView::close);
   }
 
   /// The files that the process sees. The caller must close them.
@@ -23,7 +23,7 @@ public final class EmptyInputs {
 
   /// Makes the inputs visible. Call this once, before the process looks for any of them.
   public void fill(Map<String, StoredFile> inputs) {
-    WithOptionFiles.requireFiles(inputs.keySet(), "input");
+    WithOptionFiles.requireValidFileTree(inputs.keySet(), "input");
     view.fill(inputs);
   }
 }

@@ -68,9 +68,9 @@ final class LazyMount implements AutoCloseable {
     if (mounted()) {
       return Optional.empty();
     }
-    Optional<MillraceException> refusal = mount();
+    Optional<MillraceException> error = mount();
     close();
-    return refusal;
+    return error;
   }
 
   @GuardedBy("this")

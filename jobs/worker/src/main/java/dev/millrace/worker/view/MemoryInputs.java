@@ -179,7 +179,7 @@ final class MemoryInputs {
   /// so if the root has been deleted, its name may now belong to someone else, and a new one is
   /// needed.
   private synchronized Optional<Path> root() {
-    if (!unusable && (root == null || !isOwnFolder(root))) {
+    if (!unusable && (root == null || !isFolderOwnedByProcessUser(root))) {
       try {
         root = createRoot();
       } catch (IOException e) {
@@ -224,7 +224,7 @@ final class MemoryInputs {
 
   /// Removes a folder that [Copy#deleteFiles] has left.
   static void removeFolder(Path folder) {
-    if (isOwnFolder(folder.resolveSibling(""))) {
+    if (isFolderOwnedByProcessUser(folder.resolveSibling(""))) {
       Folders.remove(folder);
     }
   }
@@ -235,7 +235,8 @@ final class MemoryInputs {
     try {
       if (Files.isSymbolicLink(link)) {
         Path folder = Files.readSymbolicLink(link);
-        if (String.valueOf(folder.getFileName()).startsWith(PREFIX) && isOwnFolder(folder)) {
+        if (String.valueOf(folder.getFileName()).startsWith(PREFIX)
+            && isFolderOwnedByProcessUser(folder)) {
           Folders.remove(folder);
         }
         Files.delete(link);
@@ -245,7 +246,7 @@ final class MemoryInputs {
     }
   }
 
-  private static boolean isOwnFolder(Path folder) {
+  private static boolean isFolderOwnedByProcessUser(Path folder) {
     try {
       Map<String, Object> found =
           Files.readAttributes(folder, "unix:uid,isDirectory", NOFOLLOW_LINKS);

@@ -35,21 +35,21 @@ final class MountedView implements AutoCloseable {
 
   /// Adds the view to the FUSE mount, and returns its folder there. Returns empty if FUSE doesn't
   /// work, or the view has already been copied.
-  Optional<Path> mounted() {
+  Optional<Path> tryMount() {
     return copied ? Optional.empty() : mount.add(name, view);
   }
 
   /// Returns the view's folder. If a copy is needed, the first caller creates it and the others
   /// wait.
   Path folder(TaskContext context) {
-    Optional<Path> mounted = mounted();
+    Optional<Path> mounted = tryMount();
     if (mounted.isPresent()) {
       return mounted.get();
     }
     lock(context);
     try {
       if (!copied) {
-        ViewCopy.make(view, copy, context);
+        ViewCopy.copyTo(view, copy, context);
         copied = true;
       }
       return copy;
@@ -70,7 +70,7 @@ final class MountedView implements AutoCloseable {
     }
   }
 
-  /// Removes the files of a view that has no subfolders, but keeps the folder for `next`.
+  /// Removes the files of a view that has no subfolders, but keeps the folder for `reuseFor`.
   ///
   /// @return false if the folder can't be reused
   boolean clearForReuse() {
@@ -90,7 +90,7 @@ final class MountedView implements AutoCloseable {
   }
 
   /// Places another view in this folder, which must have been emptied.
-  MountedView next(View other) {
+  MountedView reuseFor(View other) {
     return new MountedView(other, name, mount, copy.resolveSibling(""));
   }
 

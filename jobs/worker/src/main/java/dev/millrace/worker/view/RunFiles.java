@@ -14,7 +14,7 @@ import java.util.Optional;
 /// command, with the environment variables that point to them. Closing it releases the folders. Not
 /// thread-safe.
 public final class RunFiles implements AutoCloseable {
-  private record ExposedFile(Runnable check, Runnable end) {}
+  private record ExposedFile(Runnable check, Runnable cleanUp) {}
 
   private final List<ExposedFile> exposedFiles = new ArrayList<>();
   private final List<ReadOnlyFolder> folders = new ArrayList<>();
@@ -36,9 +36,9 @@ public final class RunFiles implements AutoCloseable {
   /// Adds a view, which is mounted at `inside` in the sandbox.
   ///
   /// @param cleanUp the cleanup to perform after the run. It is registered even if this call fails
-  void add(MountedView placed, String inside, TaskContext context, Runnable cleanUp) {
-    exposedFiles.add(new ExposedFile(readCheck(placed.view()), cleanUp));
-    folders.add(new ReadOnlyFolder(placed.folder(context), inside));
+  void add(MountedView mountedView, String inside, TaskContext context, Runnable cleanUp) {
+    exposedFiles.add(new ExposedFile(readCheck(mountedView.view()), cleanUp));
+    folders.add(new ReadOnlyFolder(mountedView.folder(context), inside));
   }
 
   /// Adds a view that has its folder already. `cleanUp` runs when the run has ended.
@@ -65,7 +65,7 @@ public final class RunFiles implements AutoCloseable {
     };
   }
 
-  void set(String variable, String value) {
+  void setVariable(String variable, String value) {
     environment.put(variable, value);
   }
 
@@ -86,6 +86,6 @@ public final class RunFiles implements AutoCloseable {
 
   @Override
   public void close() {
-    exposedFiles.forEach(one -> one.end().run());
+    exposedFiles.forEach(one -> one.cleanUp().run());
   }
 }

@@ -45,7 +45,7 @@ final class View implements FileTree, AutoCloseable {
 
   private final BlockCache cache;
   private final Deadline deadline = new Deadline(IDLE_TIMEOUT, Clock.system());
-  private final Map<String, StoredFile> given = new ConcurrentHashMap<>();
+  private final Map<String, StoredFile> preloadedFiles = new ConcurrentHashMap<>();
   private final LruMap<String, StoredFile> fileCache = new LruMap<>(MAX_CACHED_FILES);
   private final DirectReads directReads = new DirectReads();
   private volatile NavigableSet<String> paths;
@@ -61,7 +61,7 @@ final class View implements FileTree, AutoCloseable {
 
   View(Map<String, StoredFile> files, BlockCache cache) {
     this(files.keySet(), path -> Objects.requireNonNull(files.get(path)), cache);
-    given.putAll(files);
+    preloadedFiles.putAll(files);
   }
 
   Collection<String> paths() {
@@ -72,12 +72,12 @@ final class View implements FileTree, AutoCloseable {
   /// view.
   void fill(Map<String, StoredFile> files) {
     randomAccess = true;
-    given.putAll(files);
+    preloadedFiles.putAll(files);
     paths = new TreeSet<>(files.keySet());
   }
 
   /// Replaces the function that looks up files from now on.
-  void findBy(Function<String, StoredFile> other) {
+  void setFinder(Function<String, StoredFile> other) {
     finder = other;
   }
 
@@ -87,7 +87,7 @@ final class View implements FileTree, AutoCloseable {
   }
 
   StoredFile file(String path) {
-    StoredFile file = fileCache.get(path).orElse(given.get(path));
+    StoredFile file = fileCache.get(path).orElse(preloadedFiles.get(path));
     if (file == null) {
       file = deadline.call(Text.printable(path), _ -> finder.apply(path));
       fileCache.put(path, file);

@@ -24,8 +24,8 @@ final class ViewCopy {
   /// Copies a view into `folder`, which is removed if the copy fails.
   ///
   /// @throws MillraceException IO_ERROR, CANCELLED, and any error from reading the store
-  static void make(View view, Path folder, TaskContext context) {
-    boolean whole = false;
+  static void copyTo(View view, Path folder, TaskContext context) {
+    boolean complete = false;
     try {
       for (String path : view.paths()) {
         Path copy = folder.resolve(path);
@@ -33,13 +33,13 @@ final class ViewCopy {
         copy(view.file(path), copy, context);
       }
       try (Stream<Path> all = Files.walk(folder)) {
-        for (Path made : all.toList()) {
-          String mode = Files.isDirectory(made) ? "rwxr-xr-x" : "r--r--r--";
-          Files.setPosixFilePermissions(made, PosixFilePermissions.fromString(mode));
-          Files.setLastModifiedTime(made, FileTime.from(View.MODIFIED));
+        for (Path entry : all.toList()) {
+          String mode = Files.isDirectory(entry) ? "rwxr-xr-x" : "r--r--r--";
+          Files.setPosixFilePermissions(entry, PosixFilePermissions.fromString(mode));
+          Files.setLastModifiedTime(entry, FileTime.from(View.MODIFIED));
         }
       }
-      whole = true;
+      complete = true;
     } catch (IOException e) {
       throw failed(folder, e);
     } catch (MillraceException e) {
@@ -47,7 +47,7 @@ final class ViewCopy {
           ? failed(folder, why)
           : e;
     } finally {
-      if (!whole) {
+      if (!complete) {
         Folders.remove(folder);
       }
     }

@@ -52,17 +52,17 @@ final class ViewMount implements FileTree, AutoCloseable {
 
   @Override
   public Entry stat(String path) {
-    return path.isEmpty() ? View.FOLDER : view(path).stat(inside(path));
+    return path.isEmpty() ? View.FOLDER : view(path).stat(pathWithinView(path));
   }
 
   @Override
   public Map<String, Entry.Kind> list(String folder) {
-    return folder.isEmpty() ? Map.of() : view(folder).list(inside(folder));
+    return folder.isEmpty() ? Map.of() : view(folder).list(pathWithinView(folder));
   }
 
   @Override
   public Handle openToRead(String path) {
-    return view(path).openToRead(inside(path));
+    return view(path).openToRead(pathWithinView(path));
   }
 
   private View view(String path) {
@@ -73,7 +73,7 @@ final class ViewMount implements FileTree, AutoCloseable {
     return view;
   }
 
-  private static String inside(String path) {
+  private static String pathWithinView(String path) {
     int slash = path.indexOf('/');
     return slash < 0 ? "" : path.substring(slash + 1);
   }

@@ -130,7 +130,7 @@ public final class Views implements AutoCloseable {
   ///
   /// @param unsandboxed whether the run has no sandbox
   /// @throws MillraceException when a copy fails
-  public RunFiles show(
+  public RunFiles expose(
       Optional<InputFile> input, WithOptionFiles with, boolean unsandboxed, TaskContext context) {
     RunFiles files = new RunFiles();
     try {
@@ -150,17 +150,17 @@ public final class Views implements AutoCloseable {
   }
 
   /// Makes the inputs of a [Subprocess] visible. The caller closes the result.
-  public RunFiles show(Map<String, StoredFile> inputs, TaskContext context) {
+  public RunFiles expose(Map<String, StoredFile> inputs, TaskContext context) {
     RunFiles files = new RunFiles();
     if (inputs.isEmpty()) {
       return files;
     }
-    WithOptionFiles.requireFiles(inputs.keySet(), "input");
-    MountedView placed = placeEmpty();
-    placed.view().fill(inputs);
+    WithOptionFiles.requireValidFileTree(inputs.keySet(), "input");
+    MountedView mountedView = placeEmpty();
+    mountedView.view().fill(inputs);
     try {
-      files.set(Subprocess.INPUTS, INPUT_FOLDER);
-      files.add(placed, INPUT_FOLDER, context, placed::close);
+      files.setVariable(Subprocess.INPUTS, INPUT_FOLDER);
+      files.add(mountedView, INPUT_FOLDER, context, mountedView::close);
       return files;
     } catch (RuntimeException | Error e) {
       files.close();
@@ -170,13 +170,13 @@ public final class Views implements AutoCloseable {
 
   /// Creates a folder for a prestarted process, whose inputs are filled in later. Returns empty if
   /// FUSE doesn't work.
-  public Optional<EmptyInputs> showLater() {
-    MountedView placed = placeEmpty();
-    Optional<Path> folder = placed.mounted();
+  public Optional<EmptyInputs> prepareEmptyInputs() {
+    MountedView mountedView = placeEmpty();
+    Optional<Path> folder = mountedView.tryMount();
     if (folder.isEmpty()) {
-      placed.close();
+      mountedView.close();
     }
-    return folder.map(path -> new EmptyInputs(placed, path, INPUT_FOLDER));
+    return folder.map(path -> new EmptyInputs(mountedView, path, INPUT_FOLDER));
   }
 
   private MountedView placeEmpty() {
@@ -188,7 +188,7 @@ public final class Views implements AutoCloseable {
   }
 
   private void addInput(RunFiles files, InputFile file, boolean unsandboxed, TaskContext context) {
-    files.set(Placeholder.VARIABLE, INPUT_FOLDER + "/" + file.name());
+    files.setVariable(Placeholder.VARIABLE, INPUT_FOLDER + "/" + file.name());
     addInputs(files, Map.of(file.name(), file), unsandboxed, context, file::close);
   }
 
@@ -198,35 +198,35 @@ public final class Views implements AutoCloseable {
       boolean unsandboxed,
       TaskContext context,
       Runnable cleanUp) {
-    Place here = place();
+    Place mounts = place();
     // Only a mount namespace makes the copies read-only, and hides them from other runs.
     if (!unsandboxed
         && sandbox.report().level().hasNamespaces()
-        && addCopies(files, byName, here.memory(), context, cleanUp)) {
+        && addCopies(files, byName, mounts.memory(), context, cleanUp)) {
       return;
     }
-    View view = new View(byName, here.cache());
+    View view = new View(byName, mounts.cache());
     if (byName.values().stream().mapToLong(StoredFile::sizeBytes).sum() > SMALL_INPUT_BYTES) {
-      MountedView placed = here.add(view, here.mount());
+      MountedView mountedView = mounts.add(view, mounts.mount());
       files.markSingleUse();
       files.add(
-          placed,
+          mountedView,
           INPUT_FOLDER,
           context,
           () -> {
-            placed.close();
+            mountedView.close();
             cleanUp.run();
           });
       return;
     }
     OfJob job = beginRun(context.job());
-    MountedView placed = takeFolder(job, view);
+    MountedView mountedView = takeFolder(job, view);
     files.add(
-        placed,
+        mountedView,
         INPUT_FOLDER,
         context,
         () -> {
-          returnFolder(job, placed);
+          returnFolder(job, mountedView);
           cleanUp.run();
           endRun(job);
         });
@@ -276,16 +276,16 @@ public final class Views implements AutoCloseable {
   private synchronized MountedView takeFolder(OfJob job, View view) {
     return job.emptyInputs.isEmpty()
         ? place().add(view, place().uncached())
-        : job.emptyInputs.pop().next(view);
+        : job.emptyInputs.pop().reuseFor(view);
   }
 
-  private void returnFolder(OfJob job, MountedView placed) {
-    if (placed.clearForReuse()) {
+  private void returnFolder(OfJob job, MountedView mountedView) {
+    if (mountedView.clearForReuse()) {
       synchronized (this) {
-        job.emptyInputs.push(placed);
+        job.emptyInputs.push(mountedView);
       }
     } else {
-      placed.close();
+      mountedView.close();
     }
   }
 
@@ -302,7 +302,7 @@ public final class Views implements AutoCloseable {
             "'" + Text.printable(name) + "': no file can have this name: rename it");
       }
       byName.put(name, group.get(i).getValue());
-      files.set(
+      files.setVariable(
           i == 0 ? Placeholder.VARIABLE : COMPANION + (i == 1 ? "" : "_" + i),
           INPUT_FOLDER + "/" + name);
     }
@@ -313,33 +313,33 @@ public final class Views implements AutoCloseable {
     Function<String, StoredFile> finder =
         path -> context.openWith(Objects.requireNonNull(with.files().get(path)));
     OfJob job;
-    MountedView placed;
+    MountedView mountedView;
     synchronized (this) {
       var _ = place(); // This may fail, so do it before the run is counted.
       job = beginRun(context.job());
       if (job.with == null) {
         job.with = place(with.files().keySet(), finder);
       }
-      placed = job.with;
+      mountedView = job.with;
     }
     // Look files up through the newest task, whose permission to read the store is the most recent.
-    placed.view().findBy(finder);
-    files.set("MILLRACE_WITH", WITH_FOLDER);
-    files.add(placed, WITH_FOLDER, context, () -> endRun(job));
+    mountedView.view().setFinder(finder);
+    files.setVariable("MILLRACE_WITH", WITH_FOLDER);
+    files.add(mountedView, WITH_FOLDER, context, () -> endRun(job));
   }
 
   private synchronized MountedView place(
       Collection<String> paths, Function<String, StoredFile> finder) {
-    Place here = place();
-    return here.add(new View(paths, finder, here.cache()), here.mount());
+    Place mounts = place();
+    return mounts.add(new View(paths, finder, mounts.cache()), mounts.mount());
   }
 
   private synchronized Place place() {
-    Place made = place;
-    if (made == null) {
-      remove(sandbox.viewFolder());
-      Path folder = sandbox.viewFolder();
-      made =
+    Place existing = place;
+    if (existing == null) {
+      remove(sandbox.readOnlyFolderParent());
+      Path folder = sandbox.readOnlyFolderParent();
+      existing =
           new Place(
               folder,
               new ViewMount(
@@ -350,9 +350,9 @@ public final class Views implements AutoCloseable {
                   mountOutcomes),
               new BlockCache(CACHE_BYTES),
               new MemoryInputs(tmpfs, folder, Views::randomName));
-      place = made;
+      place = existing;
     }
-    return made;
+    return existing;
   }
 
   /// Drops a job's views as soon as its last run has ended.
@@ -426,9 +426,9 @@ public final class Views implements AutoCloseable {
   }
 
   /// Removes the mount and the copies that a killed process left.
-  public void removeRemains() {
+  public void removeLeftovers() {
     try {
-      remove(sandbox.viewFolder());
+      remove(sandbox.readOnlyFolderParent());
     } catch (MillraceException e) {
       LOG.warn("event=views-remain reason=\"{}\"", e.getMessage());
     }

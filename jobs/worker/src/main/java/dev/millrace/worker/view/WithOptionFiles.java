@@ -24,8 +24,8 @@ public record WithOptionFiles(Map<String, ObjectRef> files) {
   /// @throws MillraceException INVALID_ARGUMENT
   public static WithOptionFiles of(List<WithFiles> with) {
     Map<String, ObjectRef> files = new HashMap<>();
-    for (WithFiles named : with) {
-      for (ObjectRef version : named.versions()) {
+    for (WithFiles withOption : with) {
+      for (ObjectRef version : withOption.versions()) {
         String path = version.bucket() + "/" + version.key();
 
         if (!files.computeIfAbsent(path, _ -> version).equals(version)) {
@@ -33,12 +33,12 @@ public record WithOptionFiles(Map<String, ObjectRef> files) {
         }
       }
     }
-    requireFiles(files.keySet(), "--with");
+    requireValidFileTree(files.keySet(), "--with");
     return new WithOptionFiles(files);
   }
 
   /// Refuses paths that can't be files of one folder tree.
-  static void requireFiles(Set<String> paths, String what) {
+  static void requireValidFileTree(Set<String> paths, String what) {
     for (String path : paths) {
       if (!Stream.of(path.split("/", -1)).allMatch(BucketTree::isFileName)) {
         throw invalid(what, path, "no file can have this name", "rename it");

@@ -45,7 +45,7 @@ final class InputCutterTest {
         }
 
         @Override
-        public void add(String counter, long amount) {
+        public void addToCounter(String counter, long amount) {
           counted.add(counter);
         }
       };
@@ -217,7 +217,7 @@ final class InputCutterTest {
     assertThat(counted).isEmpty();
     for (String row : List.of("1,\"C:\\\",\"\\\"\"a\"\n", "[1,\"a\\\"b\"]\n")) {
       ends(Cut.AUTO, row.repeat(9), List.of(40L));
-      assertThat(counted).as(row).containsExactly(InputKind.CSV.counter());
+      assertThat(counted).as(row).containsExactly(InputKind.CSV.counterName());
     }
   }
 
@@ -256,8 +256,8 @@ final class InputCutterTest {
             InputKind.ONE_RECORD);
     kinds.forEach((text, kind) -> {
       assertThat(ends(Cut.AUTO, text, List.of(20L, 40L))).containsOnly((long) text.length());
-      assertThat(counted).containsExactly(kind.counter());
-      if (!kind.text()) {
+      assertThat(counted).containsExactly(kind.counterName());
+      if (!kind.isText()) {
         assertThat(ends(CSV, text, List.of(20L))).containsOnly((long) text.length());
       }
     });
@@ -268,7 +268,7 @@ final class InputCutterTest {
     for (String line :
         List.of("[Sun Dec 04] [error] é\n", "{\"a\": 1}\n", "> quoted mail\n", "\u001b[1mbold\n")) {
       assertThat(ends(Cut.AUTO, line.repeat(9), List.of(1L))).startsWith((long) line.length());
-      assertThat(counted).as(line).containsExactly(InputKind.LINES.counter());
+      assertThat(counted).as(line).containsExactly(InputKind.LINES.counterName());
     }
   }
 }

@@ -123,7 +123,7 @@ final class JobKeysTest {
 
   private void cancelJob() {
     cluster.catalog.execute(TestCommands.endJob(job.id(), JobState.CANCELLED, "cancelled"));
-    cluster.clock.advanceMillis(LeaderJobKeys.KEPT_FOR.toMillis());
+    cluster.clock.advanceMillis(LeaderJobKeys.CACHE_LIFETIME.toMillis());
   }
 
   private void assertWorks(TaskData data) {
@@ -167,7 +167,7 @@ final class JobKeysTest {
 
     assertFails(ACCESS_DENIED, () -> data.open(secret.stored()));
     assertFails(ACCESS_DENIED, () -> data.write(cluster.order(otherJob, TASK).output()));
-    assertFails(ACCESS_DENIED, () -> data.shipped(ObjectRef.of(secret)));
+    assertFails(ACCESS_DENIED, () -> data.additionalFile(ObjectRef.of(secret)));
     assertFails(ACCESS_DENIED, () -> data.input(named(1, secret)));
     assertFails(ACCESS_DENIED, () -> ask(worker, KeyCalls.INPUT, permit(), Long.MIN_VALUE));
     assertThat(data.input(named(0, secret))).isEqualTo(input.stored());
@@ -181,9 +181,10 @@ final class JobKeysTest {
         cluster.accept(PROGRAM.with(ProgramSettings.NONE.withFiles(List.of(with))), input);
     TaskData data = cluster.data(worker, cluster.order(showing, TASK));
 
-    assertThat(text(data.open(data.shipped(ObjectRef.of(shown)).stored()))).isEqualTo("reference");
-    assertFails(ACCESS_DENIED, () -> data.shipped(ObjectRef.of(secret)));
-    assertFails(ACCESS_DENIED, () -> data.shipped(ObjectRef.current(BUCKET, shown.key())));
+    assertThat(text(data.open(data.additionalFile(ObjectRef.of(shown)).stored())))
+        .isEqualTo("reference");
+    assertFails(ACCESS_DENIED, () -> data.additionalFile(ObjectRef.of(secret)));
+    assertFails(ACCESS_DENIED, () -> data.additionalFile(ObjectRef.current(BUCKET, shown.key())));
   }
 
   @Test
@@ -232,7 +233,7 @@ final class JobKeysTest {
                     List.of(
                         new ChunkUse(
                             cluster.other.node().self(),
-                            Access.toAll(operation, new VolumeId(1), 0))),
+                            Access.toAllChunks(operation, new VolumeId(1), 0))),
                     KeyCalls.TIMEOUT);
 
     assertThat(tokens.apply(Access.Operation.WRITE)).hasSize(1);
@@ -255,7 +256,7 @@ final class JobKeysTest {
     TaskData old = cluster.data(worker, order);
 
     IntStream.range(0, 20).forEach(_ -> cluster.openSession(worker, cluster.first));
-    cluster.clock.advanceMillis(LeaderJobKeys.KEPT_FOR.toMillis());
+    cluster.clock.advanceMillis(LeaderJobKeys.CACHE_LIFETIME.toMillis());
 
     assertFails(UNAVAILABLE, () -> old.open(input.stored()));
     assertWorks(cluster.data(worker, order));

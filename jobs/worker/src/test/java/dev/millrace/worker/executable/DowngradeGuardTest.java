@@ -29,7 +29,7 @@ final class DowngradeGuardTest {
     }
 
     @Override
-    public Path viewFolder() {
+    public Path readOnlyFolderParent() {
       throw new AssertionError();
     }
 

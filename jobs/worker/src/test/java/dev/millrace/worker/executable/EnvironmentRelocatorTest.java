@@ -118,8 +118,8 @@ final class EnvironmentRelocatorTest {
 
   @Test
   void theNewPathMustFitIntoScripts() {
-    assertThat(EnvironmentRelocator.isPossibleIn(Path.of("/var/lib/millrace/sandbox"))).isTrue();
-    assertThat(EnvironmentRelocator.isPossibleIn(Path.of("/srv/My Data"))).isFalse();
-    assertThat(EnvironmentRelocator.isPossibleIn(Path.of("/" + "x".repeat(200)))).isFalse();
+    assertThat(EnvironmentRelocator.canRelocateTo(Path.of("/var/lib/millrace/sandbox"))).isTrue();
+    assertThat(EnvironmentRelocator.canRelocateTo(Path.of("/srv/My Data"))).isFalse();
+    assertThat(EnvironmentRelocator.canRelocateTo(Path.of("/" + "x".repeat(200)))).isFalse();
   }
 }

@@ -149,7 +149,7 @@ final class ImagesTest {
         List.of(),
         ProgramSettings.NONE.withEnvironmentArchive(Optional.of(image)),
         JobOptions.USUAL,
-        (input, task) -> views.show(input, WithOptionFiles.of(List.of()), false, task));
+        (input, task) -> views.expose(input, WithOptionFiles.of(List.of()), false, task));
   }
 
   private String run(ObjectRef image, String command) {
@@ -181,7 +181,7 @@ final class ImagesTest {
             List.of(words), variables, List.of(), LIMITS, false, List.of(), Optional.empty());
     try (Environments.Hold hold = environments.hold(image, context);
         RunningProgram running =
-            sandbox.start(request.in(root.apply(hold.image().orElseThrow().root())))) {
+            sandbox.start(request.withEnvironment(root.apply(hold.image().orElseThrow().root())))) {
       running.stdin().close();
       String out = new String(running.stdout().readAllBytes(), UTF_8);
       String err = new String(running.stderr().readAllBytes(), UTF_8);
@@ -437,11 +437,11 @@ final class ImagesTest {
     var limits = new ImageLimits(usual);
     byte[] line = "drwxr-xr-x         Creating directory: rootfs/a\n".getBytes(UTF_8);
     byte[] thousand = new String(line, UTF_8).repeat(1000).getBytes(UTF_8);
-    limits.from(new ByteArrayInputStream(line));
+    limits.readFrom(new ByteArrayInputStream(line));
     for (int i = 0; i < ImageSettings.MAX_ENTRIES; i += 1000) {
-      limits.from(new ByteArrayInputStream(thousand));
+      limits.readFrom(new ByteArrayInputStream(thousand));
     }
-    assertThatThrownBy(() -> limits.from(new ByteArrayInputStream(line)))
+    assertThatThrownBy(() -> limits.readFrom(new ByteArrayInputStream(line)))
         .hasMessageContaining("more than 1000000 entries");
   }
 

@@ -55,8 +55,8 @@ public final class PlainSandbox implements Sandbox, AutoCloseable {
   }
 
   @Override
-  public Path viewFolder() {
-    return plain.viewFolder();
+  public Path readOnlyFolderParent() {
+    return plain.readOnlyFolderParent();
   }
 
   @Override

@@ -66,7 +66,7 @@ final class RestrictedEnvironmentsTest {
   private final TaskContext context =
       new FakeContext() {
         @Override
-        public void add(String counter, long amount) {
+        public void addToCounter(String counter, long amount) {
           counters.add(counter);
         }
 
@@ -134,7 +134,7 @@ final class RestrictedEnvironmentsTest {
             ProgramSettings.NONE.withEnvironmentArchive(Optional.of(environment)),
             JobOptions.USUAL.withSandbox(
                 Optional.of(new JobSandbox(SandboxLevel.RESTRICTED, false))),
-            (input, task) -> views.show(input, WithOptionFiles.of(List.of()), false, task))
+            (input, task) -> views.expose(input, WithOptionFiles.of(List.of()), false, task))
         .run(command, "", _ -> {}, output, context);
     return output.toString(UTF_8);
   }

@@ -15,8 +15,8 @@ final class SharedPathsTest {
   @ParameterizedTest
   @ValueSource(strings = {"cat >/tmp/x", "cd /tmp", "sort -T/tmp", "tool --work='/tmp/a'"})
   void onlyTheLevelNoneSharesTmp(String command) {
-    assertThat(SharedPaths.mentioned(false, command, List.of())).containsExactly("/tmp");
-    assertThat(SharedPaths.mentioned(true, command, List.of())).isEmpty();
+    assertThat(SharedPaths.foldersMentionedIn(false, command, List.of())).containsExactly("/tmp");
+    assertThat(SharedPaths.foldersMentionedIn(true, command, List.of())).isEmpty();
   }
 
   @ParameterizedTest
@@ -28,13 +28,14 @@ final class SharedPathsTest {
         "/tmp/ipykernel_12/345.py"
       })
   void otherPathsDoNotCount(String command) {
-    assertThat(SharedPaths.mentioned(false, command, List.of())).isEmpty();
+    assertThat(SharedPaths.foldersMentionedIn(false, command, List.of())).isEmpty();
   }
 
   @Test
   void shippedScriptsAreSearchedButNotBinaries(@TempDir Path folder) throws IOException {
     Files.writeString(folder.resolve("tool"), "\177ELF /tmp/x");
     Files.writeString(folder.resolve("sim.py"), "open('/dev/shm/work')");
-    assertThat(SharedPaths.mentioned(false, "sim.py", List.of(folder))).containsExactly("/dev/shm");
+    assertThat(SharedPaths.foldersMentionedIn(false, "sim.py", List.of(folder)))
+        .containsExactly("/dev/shm");
   }
 }

@@ -48,7 +48,7 @@ final class WaitingProcessesTest {
   }
 
   private List<Integer> alive() {
-    return started.stream().filter(RunningProgram::restartTime).map(started::indexOf).toList();
+    return started.stream().filter(RunningProgram::restartTimeLimit).map(started::indexOf).toList();
   }
 
   @Test

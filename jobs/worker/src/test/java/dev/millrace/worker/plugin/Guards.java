@@ -12,7 +12,7 @@ public final class Guards {
   /// @param jar named in messages
   public static dev.millrace.program.Instruction around(String jar, Instruction instruction) {
     return new GuardedInstruction(
-        new Plugin(jar, Guards.class.getClassLoader(), Plugin.Timeouts.USUAL),
+        new Plugin(jar, Guards.class.getClassLoader(), Plugin.Timeouts.DEFAULT),
         instruction::call,
         new InstructionInfo(
             instruction.name(),

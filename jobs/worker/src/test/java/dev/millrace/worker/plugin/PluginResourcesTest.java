@@ -20,7 +20,7 @@ final class PluginResourcesTest {
         .of(plugin("stuck.jar", new Plugin.Timeouts(1, 1)))
         .get(AutoCloseable.class, () -> never::acquireUninterruptibly);
     resources
-        .of(plugin("good.jar", Plugin.Timeouts.USUAL))
+        .of(plugin("good.jar", Plugin.Timeouts.DEFAULT))
         .get(AutoCloseable.class, () -> closed::countDown);
     resources.close();
     assertThat(closed.getCount()).isZero();

@@ -110,7 +110,7 @@ final class PluginsTest {
     jar("good").write(folder.resolve("good.jar"));
     try (Plugins plugins = load()) {
       assertThat(added(plugins)).containsExactly("good");
-      List<SkippedPlugin> out = plugins.instructions().leftOut();
+      List<SkippedPlugin> out = plugins.instructions().skippedPlugins();
       assertThat(out).hasSize(1);
       assertThat(out.getFirst().plugin()).isEqualTo("bad.jar");
       assertThat(out.getFirst().why()).startsWith("plug-in bad.jar: ").doesNotContain("\n");
@@ -127,7 +127,7 @@ final class PluginsTest {
   void aHomeWithoutPluginsHasNone() throws IOException {
     try (Plugins plugins = load()) {
       assertThat(added(plugins)).isEmpty();
-      assertThat(plugins.instructions().leftOut()).isEmpty();
+      assertThat(plugins.instructions().skippedPlugins()).isEmpty();
     }
     Files.delete(folder);
     try (Plugins plugins = load()) {
@@ -166,7 +166,7 @@ final class PluginsTest {
       assertThat(added(plugins)).containsExactly("one", "two");
       Instruction one = plugins.instructions().find("one");
       assertThat(one.info()).isEqualTo(new InstructionInfo("one", "An example.", ""));
-      assertThat(plugins.instructions().leftOut()).isEmpty();
+      assertThat(plugins.instructions().skippedPlugins()).isEmpty();
     }
   }
 
@@ -348,7 +348,7 @@ final class PluginsTest {
     jar("archive").write(folder.resolve("own.jar"));
     try (Plugins plugins =
         Plugins.load(folder, new Instructions(List.of(new BuiltIn("archive")), List.of()))) {
-      assertThat(plugins.instructions().leftOut()).isEmpty();
+      assertThat(plugins.instructions().skippedPlugins()).isEmpty();
       assertThat(plugins.instructions().find("archive")).isInstanceOf(GuardedInstruction.class);
     }
   }
@@ -362,7 +362,7 @@ final class PluginsTest {
     jar("good").write(folder.resolve("good.jar"));
     try (Plugins plugins = load()) {
       assertThat(added(plugins)).containsExactly("good", "same");
-      assertThat(plugins.instructions().leftOut())
+      assertThat(plugins.instructions().skippedPlugins())
           .singleElement()
           .satisfies(out -> {
             assertThat(out.plugin()).isEqualTo("bad.jar");
@@ -465,7 +465,7 @@ final class PluginsTest {
     jar("z").write(folder.resolve("z.jar"));
     try (Plugins plugins = load()) {
       assertThat(added(plugins)).containsExactly("x");
-      assertThat(plugins.instructions().leftOut().getLast().why())
+      assertThat(plugins.instructions().skippedPlugins().getLast().why())
           .contains("plug-in z.jar: the limit of 64 plug-ins");
     }
   }
@@ -476,7 +476,7 @@ final class PluginsTest {
     Files.write(folder, "x".getBytes(UTF_8));
     try (Plugins plugins = load()) {
       assertThat(added(plugins)).isEmpty();
-      assertThat(plugins.instructions().leftOut())
+      assertThat(plugins.instructions().skippedPlugins())
           .singleElement()
           .satisfies(out -> assertThat(out.why()).contains("can't be read"));
     }

@@ -316,7 +316,7 @@ final class SliceGateTest {
             mine.runWithoutSlot(() -> assertThat(process.standing).isFalse());
           }
           process.cpuNanos.addAndGet(SECOND);
-          mine.dismissCompanion();
+          mine.detachExternalWork();
           mine.leave();
         });
     entered.await();

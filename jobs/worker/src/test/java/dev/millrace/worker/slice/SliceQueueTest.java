@@ -33,7 +33,7 @@ final class SliceQueueTest {
 
   private void settle() {
     queue.grant(now);
-    queue.plan(now);
+    queue.updateCheckTimes(now);
     queue.verify();
   }
 
@@ -44,10 +44,10 @@ final class SliceQueueTest {
   /// The pipeline looks; it was busy since it had its slot or looked last.
   private void look(Entry entry) {
     queue.report(entry, entry.heldNanos(now), now);
-    if (queue.givesWay(entry, now)) {
+    if (queue.shouldYield(entry, now)) {
       queue.requeue(entry, now);
     } else {
-      queue.renew(entry, now);
+      queue.renewQuantum(entry, now);
     }
     settle();
   }
@@ -78,7 +78,7 @@ final class SliceQueueTest {
     Entry second = add(2);
     pass(3600 * SECOND);
     assertThat(queue.contended()).isFalse();
-    assertThat(queue.givesWay(first, now)).isFalse();
+    assertThat(queue.shouldYield(first, now)).isFalse();
     assertThat(second.state()).isEqualTo(State.RUNNING);
   }
 
@@ -176,7 +176,7 @@ final class SliceQueueTest {
   void levelsAreOfProcessorTimeOnceItIsKnown() {
     Entry entry = add(1);
     pass(100 * SECOND);
-    queue.plan(now);
+    queue.updateCheckTimes(now);
     assertThat(entry.level()).as("held for so long").isEqualTo(3);
     queue.report(entry, 5 * SECOND, now);
     assertThat(entry.level()).as("but waited most of it").isEqualTo(1);

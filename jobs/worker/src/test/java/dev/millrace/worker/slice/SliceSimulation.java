@@ -271,10 +271,10 @@ final class SliceSimulation {
     } else if (nextLook(work) <= now) {
       work.gridNanos = now;
       queue.report(work.entry(), work.takeCpu(), now);
-      if (queue.givesWay(work.entry(), now)) {
+      if (queue.shouldYield(work.entry(), now)) {
         queue.requeue(work.entry(), now);
       } else {
-        queue.renew(work.entry(), now);
+        queue.renewQuantum(work.entry(), now);
       }
       settle();
     }
@@ -285,7 +285,7 @@ final class SliceSimulation {
       Work work = here.stream().filter(w -> w.entry == entry).findFirst().orElseThrow();
       work.gridNanos = now;
     }
-    queue.plan(now);
+    queue.updateCheckTimes(now);
     queue.verify();
     watchJobs();
     assertThat(queue.waiting() == 0 || queue.running() == slots)

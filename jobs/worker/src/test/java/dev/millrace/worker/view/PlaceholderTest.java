@@ -41,8 +41,9 @@ final class PlaceholderTest {
 
   @Test
   void aCommandNamesItsInputByBracesOrByTheVariable() {
-    assertThat(List.of("cat {}", "sh -c 'cat \"$MILLRACE_FILE\"'")).allMatch(Placeholder::isIn);
+    assertThat(List.of("cat {}", "sh -c 'cat \"$MILLRACE_FILE\"'"))
+        .allMatch(Placeholder::refersToInput);
     assertThat(List.of("cat", "jq '{}'", "echo '{}", "echo \\", "echo $'\\"))
-        .noneMatch(Placeholder::isIn);
+        .noneMatch(Placeholder::refersToInput);
   }
 }

@@ -102,7 +102,7 @@ final class ViewsTest {
   void close() {
     views.close();
     assertThat(views.test().holds()).isTrue();
-    Path folder = sandbox.viewFolder();
+    Path folder = sandbox.readOnlyFolderParent();
     views.close();
     sandbox.close();
     assertThat(folder).doesNotExist();
@@ -112,8 +112,8 @@ final class ViewsTest {
   private void useFuse(boolean fuse) throws IOException {
     assertThat(views.test().holds()).isTrue();
     if (!fuse) {
-      Files.createFile(sandbox.viewFolder().resolve("mount/in-the-way"));
-      Files.createDirectories(sandbox.viewFolder().resolve("mount-uncached/in-the-way"));
+      Files.createFile(sandbox.readOnlyFolderParent().resolve("mount/in-the-way"));
+      Files.createDirectories(sandbox.readOnlyFolderParent().resolve("mount-uncached/in-the-way"));
       assertThat(views.test().holds()).isFalse();
       assertThat(views.test().needed()).isFalse();
       assertThat(views.test().detail()).contains("copy whole files to scratch");
@@ -136,7 +136,7 @@ final class ViewsTest {
   }
 
   private Path memoryRoot() throws IOException {
-    return Files.readSymbolicLink(sandbox.viewFolder().resolve("memory"));
+    return Files.readSymbolicLink(sandbox.readOnlyFolderParent().resolve("memory"));
   }
 
   /// Every file repeats the alphabet.
@@ -322,7 +322,7 @@ final class ViewsTest {
     assertThat(fetchedBytes).hasValue(5);
 
     views.endJob(new Context().job());
-    try (Stream<Path> left = Files.list(sandbox.viewFolder())) {
+    try (Stream<Path> left = Files.list(sandbox.readOnlyFolderParent())) {
       assertThat(left.map(Path::getFileName))
           .containsOnly(Path.of("mount"), Path.of("mount-uncached"));
     }
@@ -353,7 +353,7 @@ final class ViewsTest {
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(root)))
         .isEqualTo(ProcessUser.isRoot() ? "rwx--x---" : "rwx------");
     assertThat(Files.getAttribute(root, "unix:gid"))
-        .isEqualTo(Files.getAttribute(sandbox.viewFolder(), "unix:gid"));
+        .isEqualTo(Files.getAttribute(sandbox.readOnlyFolderParent(), "unix:gid"));
     try (Stream<Path> left = Files.walk(root)) {
       assertThat(left).as("the root and one /input").hasSize(2).allMatch(Files::isDirectory);
     }
@@ -383,11 +383,12 @@ final class ViewsTest {
     useFuse(false);
     run("cat /with/lab/a", 0, "a");
     views.removeIdle();
-    assertThat(sandbox.viewFolder().toFile().list())
+    assertThat(sandbox.readOnlyFolderParent().toFile().list())
         .as("two mount points, /input and /with")
         .hasSize(4);
     views.removeIdle();
-    assertThat(sandbox.viewFolder().toFile().list()).containsOnly("mount", "mount-uncached");
+    assertThat(sandbox.readOnlyFolderParent().toFile().list())
+        .containsOnly("mount", "mount-uncached");
     views.close();
   }
 }

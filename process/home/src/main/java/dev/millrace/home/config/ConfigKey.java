@@ -329,12 +329,12 @@ enum ConfigKey {
     }
 
     /// Returns the unit suffix that follows a number in a message.
-    String of() {
+    String suffix() {
       return this == COUNT ? "" : " (" + display() + ")";
     }
 
     /// Describes the kind of value that a numeric key expects, for error messages.
-    String number() {
+    String describeExpectedValue() {
       return switch (this) {
         case BYTES -> "a size, such as 64MiB";
         case DAYS -> "a whole number of days";
@@ -377,15 +377,15 @@ enum ConfigKey {
     return defaultText;
   }
 
-  long least() {
+  long minimum() {
     return least;
   }
 
-  long most() {
+  long maximum() {
     return most;
   }
 
-  String sentence() {
+  String description() {
     return sentence;
   }
 }

@@ -127,7 +127,7 @@ public final class ConfigReader {
 
   /// Returns the file's TOML tables without validating them, or an empty object if the file is
   /// missing.
-  static ObjectNode tree(Path file) {
+  static ObjectNode readRawTables(Path file) {
     return Files.exists(file) && new ConfigReader(file).load() instanceof ObjectNode tables
         ? tables
         : JsonNodeFactory.instance.objectNode();
@@ -139,7 +139,7 @@ public final class ConfigReader {
       if (bytes.length > MAX_BYTES) {
         throw invalidSetting("it is larger than 1 MiB", "keep only settings in it");
       }
-      return new TomlMapper().readTree(new ConfigText(this::invalidSetting).of(bytes));
+      return new TomlMapper().readTree(new ConfigText(this::invalidSetting).normalize(bytes));
     } catch (JsonProcessingException e) {
       String line = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
       throw invalidSetting("not TOML" + line + ": " + e.getOriginalMessage(), "correct that line");
@@ -384,13 +384,13 @@ public final class ConfigReader {
   private MonitorConfig monitor() {
     Matcher range = Pattern.compile("(\\d{1,2})\\.\\.(\\d{1,2})").matcher(text(ConfigKey.GATEWAYS));
     if (range.matches()) {
-      int fewest = Integer.parseInt(range.group(1));
-      int most = Integer.parseInt(range.group(2));
-      if (fewest <= most && most <= MonitorConfig.MAX_GATEWAYS) {
+      int minGateways = Integer.parseInt(range.group(1));
+      int maxGateways = Integer.parseInt(range.group(2));
+      if (minGateways <= maxGateways && maxGateways <= MonitorConfig.MAX_GATEWAYS) {
         return new MonitorConfig(
             textIfSet(ConfigKey.RESTART_COMMAND).filter(command -> !command.equals("none")),
-            fewest,
-            most);
+            minGateways,
+            maxGateways);
       }
     }
     throw invalidSetting(
@@ -428,12 +428,13 @@ public final class ConfigReader {
     } else if (value.isTextual() && bytes) {
       number = size(key, value.textValue());
     } else {
-      throw invalidSetting(key.path() + " is not a number", "use " + key.unit().number());
+      throw invalidSetting(
+          key.path() + " is not a number", "use " + key.unit().describeExpectedValue());
     }
-    if (number < key.least() || number > key.most()) {
+    if (number < key.minimum() || number > key.maximum()) {
       throw invalidSetting(
           key.path() + " = " + number + " is out of range",
-          "use a number from " + key.least() + " to " + key.most() + key.unit().of());
+          "use a number from " + key.minimum() + " to " + key.maximum() + key.unit().suffix());
     }
     return number;
   }
@@ -444,7 +445,7 @@ public final class ConfigReader {
     } catch (MillraceException _) {
       throw invalidSetting(
           key.path() + " = '" + Text.printable(text) + "' is not a size",
-          "use " + key.unit().number());
+          "use " + key.unit().describeExpectedValue());
     }
   }
 

@@ -38,9 +38,11 @@ final class ConfigText {
   /// Returns the normalized text of a configuration file.
   ///
   /// @throws MillraceException for bytes or characters whose meaning is not clear
-  String of(byte[] bytes) {
+  String normalize(byte[] bytes) {
     String text = decode(bytes).replace("\r\n", "\n").replace('\r', '\n');
-    return TOKEN.matcher(text).replaceAll(token -> Matcher.quoteReplacement(plain(text, token)));
+    return TOKEN
+        .matcher(text)
+        .replaceAll(token -> Matcher.quoteReplacement(normalizeToken(text, token)));
   }
 
   private String decode(byte[] bytes) {
@@ -75,7 +77,7 @@ final class ConfigText {
 
   /// Replaces any kind of space with a plain space, and removes invisible characters such as the
   /// byte-order mark. Other non-ASCII characters outside strings and comments are errors.
-  private String plain(String text, MatchResult token) {
+  private String normalizeToken(String text, MatchResult token) {
     if (token.group("foreign") == null) {
       return token.group();
     }

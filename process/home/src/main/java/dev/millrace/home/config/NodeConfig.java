@@ -63,6 +63,6 @@ public record NodeConfig(
   /// so the default port is shown instead.
   public URI s3Url() {
     int port = web.s3().port().orElse(0);
-    return web.s3Url(apiHost, port == 0 ? S3Config.USUAL_PORT : port);
+    return web.s3Url(apiHost, port == 0 ? S3Config.DEFAULT_PORT : port);
   }
 }

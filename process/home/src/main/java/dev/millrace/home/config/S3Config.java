@@ -23,5 +23,5 @@ public record S3Config(
   public static final String AUTO = "auto";
 
   /// The port when none is set.
-  public static final int USUAL_PORT = 9000;
+  public static final int DEFAULT_PORT = 9000;
 }

@@ -34,7 +34,7 @@ public final class StoreSettings {
   /// @param saved the settings in the form of [NodeConfig#storeSettings]
   public static List<String> restore(Path file, Map<String, String> saved) {
     Map<String, String> localSettings = ConfigReader.read(file).storeSettings();
-    ObjectNode toml = ConfigReader.tree(file);
+    ObjectNode toml = ConfigReader.readRawTables(file);
     List<String> added = new ArrayList<>();
     List<String> notes = new ArrayList<>();
     for (ConfigKey key : KEYS) {
@@ -68,9 +68,9 @@ public final class StoreSettings {
   private static void write(Path file, ObjectNode toml, List<String> notes) {
     try {
       if (Files.exists(file)) {
-        Path kept = file.resolveSibling(file.getFileName() + ".before-restore");
-        Files.copy(file, kept, StandardCopyOption.REPLACE_EXISTING);
-        notes.add("your own settings, with their comments, are also in " + kept);
+        Path originalCopy = file.resolveSibling(file.getFileName() + ".before-restore");
+        Files.copy(file, originalCopy, StandardCopyOption.REPLACE_EXISTING);
+        notes.add("your own settings, with their comments, are also in " + originalCopy);
       }
       // Write table headings, so that the user can add keys below them.
       var text = new StringBuilder();

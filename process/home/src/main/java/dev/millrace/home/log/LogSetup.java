@@ -104,9 +104,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     toStandardError(Level.TRACE);
   }
 
-  private static void toStandardError(Level least) {
+  private static void toStandardError(Level minimumLevel) {
     ThresholdFilter filter = new ThresholdFilter();
-    filter.setLevel(least.toString());
+    filter.setLevel(minimumLevel.toString());
     filter.start();
     ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
     console.setTarget("System.err");

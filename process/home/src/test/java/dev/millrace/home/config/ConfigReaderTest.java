@@ -179,7 +179,7 @@ final class ConfigReaderTest {
             |---|---|---|---|---|
             """);
     for (ConfigKey key : ConfigKey.values()) {
-      String range = key.most() == 0 ? "" : range(key);
+      String range = key.maximum() == 0 ? "" : range(key);
       page.append(
           String.format(
               Locale.ROOT,
@@ -188,7 +188,7 @@ final class ConfigReaderTest {
               key.unit().display(),
               key.defaultText(),
               range,
-              key.sentence()));
+              key.description()));
     }
     page.append(
 """
@@ -219,9 +219,9 @@ A gateway copies these keys into the catalog when it starts (see [Signing in](..
 
   private static String range(ConfigKey key) {
     if (key.unit() != ConfigKey.Unit.BYTES) {
-      return key.least() + " to " + key.most();
+      return key.minimum() + " to " + key.maximum();
     }
-    return ByteUnits.format(key.least()) + " to " + ByteUnits.format(key.most());
+    return ByteUnits.format(key.minimum()) + " to " + ByteUnits.format(key.maximum());
   }
 
   @ParameterizedTest

@@ -79,7 +79,7 @@ public final class FileRestore {
   private final GetFiles request;
   private final FileSelection selection;
   private final TaskProgress progress;
-  private final UncheckedVersionLookup live;
+  private final UncheckedVersionLookup liveVersions;
   private final VersionWriter writer;
   private final JobRestore jobs;
   private final ErasedList erasedAtStart;
@@ -108,14 +108,14 @@ public final class FileRestore {
     this.request = request;
     this.selection = FileSelection.of(request);
     this.progress = progress;
-    this.live = new UncheckedVersionLookup(store.catalog());
+    this.liveVersions = new UncheckedVersionLookup(store.catalog());
     this.jobs = new JobRestore(store.catalog(), files);
     this.writer =
         new VersionWriter(
             store,
             files,
             files.snapshot().keys(),
-            new Records(store.catalog()).inForce(FeatureFormat.RELEASE_05));
+            new Records(store.catalog()).isFormatEnabled(FeatureFormat.RELEASE_05));
     this.erasuresReadNanos = store.clock().nanoTime();
     this.erasedAtStart = ErasedList.read(store.catalog());
     this.bucket =
@@ -125,7 +125,7 @@ public final class FileRestore {
     this.forecast =
         bucket.map(it -> new WriteForecast(store.catalog(), it, store.clock(), plan::add));
     this.moves =
-        Optional.of(new MoveTrail(store.catalog())).filter(it -> it.anyLeft(selection.from()));
+        Optional.of(new MoveTrail(store.catalog())).filter(it -> it.anyMovedFrom(selection.from()));
   }
 
   /// Restores the files. A file that can't be restored is listed in the report, and any other
@@ -149,7 +149,9 @@ public final class FileRestore {
     }
     checkProgress();
     return tally.report(
-        files.id(), plan.build(), new Records(store.catalog()).inForce(FeatureFormat.RELEASE_05));
+        files.id(),
+        plan.build(),
+        new Records(store.catalog()).isFormatEnabled(FeatureFormat.RELEASE_05));
   }
 
   private boolean overwritesPermanently() {
@@ -217,7 +219,7 @@ public final class FileRestore {
 
   private boolean isErasedSinceStart(StoredVersion version) {
     if (store.clock().nanoTime() - erasuresReadNanos >= ERASURES_READ_EVERY.toNanos()) {
-      erasedSince = ErasedList.read(store.catalog()).since(erasedAtStart);
+      erasedSince = ErasedList.read(store.catalog()).notIn(erasedAtStart);
       erasuresReadNanos = store.clock().nanoTime();
     }
     return erasedSince.covers(version, writer.savedKeys());
@@ -233,7 +235,7 @@ public final class FileRestore {
     }
     Optional<StoredVersion> present = current(destination);
     boolean same = present.filter(it -> isSame(it.stored(), saved.stored())).isPresent();
-    if (live.changedSince(destination, request.cutoff())) {
+    if (liveVersions.changedSince(destination, request.cutoff())) {
       if (same) {
         tally.add(Figure.UNCHANGED, 1);
       } else {
@@ -244,7 +246,9 @@ public final class FileRestore {
     Optional<KeyScope> movedTo =
         same
             ? Optional.empty()
-            : moves.flatMap(it -> it.livesAt(saved)).filter(it -> !it.equals(destination));
+            : moves
+                .flatMap(it -> it.currentNameIfMoved(saved))
+                .filter(it -> !it.equals(destination));
     if (movedTo.isPresent() && choices.skipMoved() && selection.from().equals(selection.to())) {
       note(Consequence.MOVED_SKIPPED, destination, movedTo);
     } else if (same || present.isEmpty() || choices.differing() == OnDifference.REPLACE) {
@@ -252,14 +256,15 @@ public final class FileRestore {
     } else {
       note(Consequence.KEPT, destination, Optional.empty());
       if (choices.differing() == OnDifference.RENAME && !destination.folder()) {
-        KeyScope beside = unusedSiblingName(destination, saved);
-        restore(saved, earlier, beside, current(beside), movedTo);
+        KeyScope siblingName = unusedSiblingName(destination, saved);
+        restore(saved, earlier, siblingName, current(siblingName), movedTo);
       }
     }
   }
 
   private Optional<StoredVersion> current(KeyScope destination) {
-    return live.find(ObjectRef.current(destination.bucket(), new ObjectKey(destination.path())));
+    return liveVersions.find(
+        ObjectRef.current(destination.bucket(), new ObjectKey(destination.path())));
   }
 
   /// Returns a name next to `destination`, such as `a (from backup).txt`, that no other file has or
@@ -269,7 +274,7 @@ public final class FileRestore {
     return IntStream.iterate(1, number -> number + 1)
         .mapToObj(number -> new KeyScope(destination.bucket(), KeyPaths.numbered(path, number)))
         .filter(name ->
-            live.isVacant(name)
+            liveVersions.isVacant(name)
                 || current(name).filter(it -> isSame(it.stored(), saved.stored())).isPresent())
         .findFirst()
         .orElseThrow();
@@ -295,12 +300,14 @@ public final class FileRestore {
     List<Listed> history =
         earlier.isEmpty() && !overwritesPermanently()
             ? List.of()
-            : live.history(destination.bucket(), key);
+            : liveVersions.history(destination.bucket(), key);
     List<StoredVersion> missing =
         new ArrayList<>(
-            earlier.stream().filter(it -> !has(history, destination.bucket(), it)).toList());
-    Optional<StoredVersion> equal = present.filter(it -> isSame(it.stored(), saved.stored()));
-    if (missing.isEmpty() && equal.filter(this::isIntact).isPresent()) {
+            earlier.stream()
+                .filter(it -> !hasIntactCopy(history, destination.bucket(), it))
+                .toList());
+    Optional<StoredVersion> identical = present.filter(it -> isSame(it.stored(), saved.stored()));
+    if (missing.isEmpty() && identical.filter(this::isIntact).isPresent()) {
       tally.add(Figure.UNCHANGED, 1);
       return;
     }
@@ -309,7 +316,9 @@ public final class FileRestore {
         overwritesPermanently()
             && history.stream()
                 .anyMatch(it ->
-                    it.nullVersion() && !it.deleteMarker() && !(it.current() && equal.isPresent()));
+                    it.nullVersion()
+                        && !it.deleteMarker()
+                        && !(it.current() && identical.isPresent()));
     String name = Text.printable(destination.toString());
     if (destroys && !request.replace()) {
       tally.fail(
@@ -327,7 +336,7 @@ public final class FileRestore {
     Consequence consequence =
         destroys
             ? Consequence.OVERWRITTEN
-            : present.isPresent() && equal.isEmpty()
+            : present.isPresent() && identical.isEmpty()
                 ? Consequence.REPLACED
                 : destination.equals(selection.destinationOf(saved.key()))
                     ? Consequence.ADDED
@@ -352,12 +361,12 @@ public final class FileRestore {
     }
   }
 
-  private boolean has(List<Listed> history, BucketName in, StoredVersion saved) {
+  private boolean hasIntactCopy(List<Listed> history, BucketName in, StoredVersion saved) {
     return history.stream()
         .anyMatch(it ->
             it.etag().equals(saved.etag())
                 && it.sizeBytes() == saved.sizeBytes()
-                && live.find(it.in(in)).filter(this::isIntact).isPresent());
+                && liveVersions.find(it.in(in)).filter(this::isIntact).isPresent());
   }
 
   private static boolean needsCustomerKey(Stored stored) {
@@ -397,7 +406,7 @@ public final class FileRestore {
   }
 
   private static boolean isSame(Stored present, Stored saved) {
-    Function<Stored, List<?>> facts =
+    Function<Stored, List<?>> comparedFields =
         it ->
             List.of(
                 it.sizeBytes(),
@@ -406,7 +415,7 @@ public final class FileRestore {
                 it.file(),
                 it.details().headers(),
                 it.details().tags());
-    return facts.apply(present).equals(facts.apply(saved));
+    return comparedFields.apply(present).equals(comparedFields.apply(saved));
   }
 
   /// Writes the versions of one file. A damaged earlier version doesn't prevent the others from
@@ -414,7 +423,7 @@ public final class FileRestore {
   private void write(
       List<StoredVersion> versions,
       KeyScope destination,
-      Optional<String> presentEtag,
+      Optional<String> existingEtag,
       Runnable done) {
     if (bucket.isEmpty()) {
       bucket = Optional.of(store.files().createBucket(destination.bucket(), Optional.empty()));
@@ -428,7 +437,7 @@ public final class FileRestore {
             writer.write(
                 version,
                 destination,
-                written.isEmpty() ? presentEtag : Optional.of(written.getLast().etag()),
+                written.isEmpty() ? existingEtag : Optional.of(written.getLast().etag()),
                 this::advance);
     for (StoredVersion version : versions.subList(0, versions.size() - 1)) {
       runOrReportFailure(

@@ -43,17 +43,17 @@ public record FileSelection(KeyScope from, List<KeyScope> scopes, KeyScope to) {
     if (!from.folder() && !request.names().isEmpty()) {
       throw invalid(request.from(), "only a folder has names in it: end its name with /");
     }
-    List<KeyScope> named =
+    List<KeyScope> requested =
         request.names().stream()
             .distinct()
             .map(name -> new KeyScope(from.bucket(), from.path() + name))
             .toList();
     return new FileSelection(
         from,
-        named.isEmpty()
+        requested.isEmpty()
             ? List.of(from)
-            : named.stream()
-                .filter(it -> named.stream().filter(other -> other.covers(it)).count() == 1)
+            : requested.stream()
+                .filter(it -> requested.stream().filter(other -> other.covers(it)).count() == 1)
                 .toList(),
         to);
   }

@@ -49,13 +49,13 @@ public final class FolderListing {
   ///   yet
   public static SnapshotFolder read(
       SnapshotFiles files, OfSnapshotFolder request, ErasedList storeErasures) {
-    ErasedList marks = files.erasures().plus(storeErasures);
+    ErasedList erasures = files.erasures().plus(storeErasures);
     MasterKeys keys = files.snapshot().keys();
     if (request.find().isPresent()) {
-      return new SnapshotSearch(files, it -> marks.covers(it, keys), request).page();
+      return new SnapshotSearch(files, it -> erasures.covers(it, keys), request).page();
     }
     var listing =
-        new FolderListing(files, it -> marks.covers(it, keys), request.after().orElse(""));
+        new FolderListing(files, it -> erasures.covers(it, keys), request.after().orElse(""));
     request
         .folder()
         .map(FileSelection::parseScope)

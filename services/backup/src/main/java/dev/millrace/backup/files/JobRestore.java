@@ -48,9 +48,9 @@ final class JobRestore {
       Set<JobId> missing = new HashSet<>(pendingJobs);
       pendingJobs.clear();
       missing.removeIf(id -> !seen.add(id) || existsAndQueueDependencies(id));
-      if (!missing.isEmpty() && new Records(catalog).inForce(FeatureFormat.RELEASE_05)) {
+      if (!missing.isEmpty() && new Records(catalog).isFormatEnabled(FeatureFormat.RELEASE_05)) {
         files
-            .general()
+            .generalRows()
             .forEach(row -> {
               row.record()
                   .filter(it ->

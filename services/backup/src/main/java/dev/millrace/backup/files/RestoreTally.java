@@ -81,10 +81,10 @@ final class RestoreTally {
 
   /// Builds the report.
   ///
-  /// @param storable whether the cluster's data format allows a report to include the plan of
+  /// @param canStorePlan whether the cluster's data format allows a report to include the plan of
   ///   changes. If not, the plan's warnings are added to the notes
-  synchronized BackupReport report(String snapshot, ChangePlan plan, boolean storable) {
-    if (!storable) {
+  synchronized BackupReport report(String snapshot, ChangePlan plan, boolean canStorePlan) {
+    if (!canStorePlan) {
       plan.warnings().forEach(item -> note(item.text()));
     }
     Stream.of(Figure.values()).forEach(figure -> add(figure, 0));
@@ -93,6 +93,6 @@ final class RestoreTally {
         Map.copyOf(figures),
         notes.all(),
         failures.all(),
-        storable ? Optional.of(plan) : Optional.empty());
+        canStorePlan ? Optional.of(plan) : Optional.empty());
   }
 }

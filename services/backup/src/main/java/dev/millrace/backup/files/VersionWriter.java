@@ -28,9 +28,13 @@ import java.util.function.IntConsumer;
 /// omitted, because they may have been removed since the backup.
 ///
 /// @param savedKeys the master keys that were saved in the snapshot
-/// @param format11 whether the cluster's stored data format is at least 11, that of release 0.5
+/// @param hasRelease05Format whether the cluster's stored data format is at least 11, that of
+///   release 0.5
 record VersionWriter(
-    FileRestore.Store store, SnapshotFiles files, MasterKeys savedKeys, boolean format11) {
+    FileRestore.Store store,
+    SnapshotFiles files,
+    MasterKeys savedKeys,
+    boolean hasRelease05Format) {
 
   /// Copies a version's data, and returns an action that makes it durable and commits it. Run that
   /// action exactly once, from any thread.
@@ -100,7 +104,9 @@ record VersionWriter(
           .execute(
               new CatalogCommand.WithRecords<>(
                   SourceRecords.ofCopy(
-                      Source.of(writeSpec.version(), stored), List.of(Source.of(saved)), format11),
+                      Source.of(writeSpec.version(), stored),
+                      List.of(Source.of(saved)),
+                      hasRelease05Format),
                   new ObjectCommand.Put(
                       writeSpec.bucket(),
                       writeSpec.key(),
@@ -110,7 +116,7 @@ record VersionWriter(
                       Optional.empty(),
                       true)));
     } catch (MillraceException e) {
-      if (!Catalog.inDoubt(e)) {
+      if (!Catalog.mayHaveExecuted(e)) {
         store.content().discard(stored.content());
       }
       throw e;

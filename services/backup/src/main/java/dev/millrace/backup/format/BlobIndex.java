@@ -43,7 +43,7 @@ public final class BlobIndex implements AutoCloseable {
 
   // Indexed by the slot of a blob's first place.
   private final BitSet needed = new BitSet();
-  private final BitSet ofCatalog = new BitSet();
+  private final BitSet catalogBlobs = new BitSet();
 
   /// The places from which a blob couldn't be read.
   @GuardedBy("this")
@@ -113,7 +113,7 @@ public final class BlobIndex implements AutoCloseable {
   }
 
   /// Returns whether a blob is in a pack that has had no failed reads.
-  public synchronized boolean hasInSoundPack(Id128 blob) {
+  public synchronized boolean hasInUndamagedPack(Id128 blob) {
     int slot = places.find(blob);
     while (slot != IdTable.ABSENT && failedPacks.get(places.get(slot, PACK))) {
       slot = places.next(slot);
@@ -208,7 +208,7 @@ public final class BlobIndex implements AutoCloseable {
     }
     boolean first = !needed.get(slot);
     needed.set(slot);
-    ofCatalog.set(slot, catalog);
+    catalogBlobs.set(slot, catalog);
     return first;
   }
 
@@ -217,9 +217,9 @@ public final class BlobIndex implements AutoCloseable {
   }
 
   /// Whether a blob was marked as a row or a page.
-  public boolean isOfCatalog(Id128 blob) {
+  public boolean isCatalogBlob(Id128 blob) {
     int slot = places.find(blob);
-    return slot != IdTable.ABSENT && ofCatalog.get(slot);
+    return slot != IdTable.ABSENT && catalogBlobs.get(slot);
   }
 
   /// Returns the other packs that also contain one of this pack's needed blobs.
@@ -238,7 +238,7 @@ public final class BlobIndex implements AutoCloseable {
   /// Returns the needed blobs for which a pack must be kept. A blob that is stored in several packs
   /// counts for only one of them: the best-ranked pack in which it hasn't failed to read. If all
   /// its copies have failed, it counts for every pack.
-  public synchronized Selection neededOf(Pack pack) {
+  public synchronized Selection neededBlobsIn(Pack pack) {
     int packSlot = packs.slot(pack.id());
     return new Selection(
         pack.id(),

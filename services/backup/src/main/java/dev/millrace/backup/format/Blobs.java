@@ -59,7 +59,7 @@ public final class Blobs {
   }
 
   /// Appends the trailer to a chunk's blob, whose frames are already at the start of the array.
-  public static void complete(ChunkInfo chunk, byte[] blob) {
+  public static void appendTrailer(ChunkInfo chunk, byte[] blob) {
     ByteBuffer.wrap(blob)
         .position(EncryptedChunk.encryptedLength(chunk.plainBytes()))
         .put(chunk.recovery().toArray())

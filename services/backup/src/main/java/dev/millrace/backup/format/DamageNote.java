@@ -29,7 +29,7 @@ public record DamageNote(List<String> files, Map<String, Long> snapshots) {
 
   /// Returns whether the note lists all the damage found so far. It may not, because a process that
   /// only reads the backup may lack permission to update it.
-  public static boolean hasAll(Repository repository) {
+  public static boolean listsAllDamage(Repository repository) {
     return find(repository)
         .filter(note -> Set.copyOf(note.files).containsAll(repository.damage().keySet()))
         .isPresent();

@@ -24,13 +24,13 @@ public final class ErasureLog {
 
   /// Adds the store's erasures to the log. Returns the erasures that only the target has, in the
   /// form of [Snapshot#foreignErasures].
-  public static Optional<String> extend(Repository repository, ErasedList ofStore) {
+  public static Optional<String> extend(Repository repository, ErasedList storeErasures) {
     Optional<ErasedList> stored = find(repository);
-    ErasedList known = stored.orElseGet(() -> foreignOfNewest(repository));
-    if (stored.isEmpty() || !ofStore.since(known).isEmpty()) {
-      repository.write(FILE, bytes(ofStore.plus(known)));
+    ErasedList targetErasures = stored.orElseGet(() -> foreignOfNewest(repository));
+    if (stored.isEmpty() || !storeErasures.notIn(targetErasures).isEmpty()) {
+      repository.write(FILE, bytes(storeErasures.plus(targetErasures)));
     }
-    ErasedList foreign = known.since(ofStore);
+    ErasedList foreign = targetErasures.notIn(storeErasures);
     return foreign.isEmpty()
         ? Optional.empty()
         : Optional.of(Base64.getEncoder().encodeToString(bytes(foreign)));
@@ -53,17 +53,19 @@ public final class ErasureLog {
   /// Returns the erasures that apply to a snapshot. If the log is lost, they are taken from the
   /// newest snapshot.
   public static ErasedList read(BlobIndex index, Snapshot snapshot) {
-    return inForce(index.repository()).orElseGet(() -> ofNewest(index)).since(foreign(snapshot));
+    return effectiveErasures(index.repository())
+        .orElseGet(() -> fromNewestSnapshot(index))
+        .notIn(foreign(snapshot));
   }
 
   /// Returns the erasures that restores must apply, or empty if the log is missing or unreadable.
   /// In an S3 bucket with object lock, they come from the oldest version of the log that is still
   /// locked. A store can't remove that version, so it can't use new erasures to make the snapshots'
   /// files unrestorable before their locks expire.
-  static Optional<ErasedList> inForce(Repository repository) {
+  static Optional<ErasedList> effectiveErasures(Repository repository) {
     return repository
         .target()
-        .whileLocked(FILE)
+        .earlierLockedState(FILE)
         .flatMap(earlier -> find(repository, earlier))
         .or(() -> find(repository));
   }
@@ -72,10 +74,10 @@ public final class ErasureLog {
   public static Optional<String> describeDelayedErasures(Repository repository) {
     return repository
         .target()
-        .whileLocked(FILE)
+        .earlierLockedState(FILE)
         .filter(earlier ->
             find(repository, earlier)
-                .flatMap(old -> find(repository).map(now -> now.since(old)))
+                .flatMap(old -> find(repository).map(now -> now.notIn(old)))
                 .filter(added -> !added.isEmpty())
                 .isPresent())
         .map(earlier ->
@@ -83,7 +85,7 @@ public final class ErasureLog {
                 .formatted(Instant.ofEpochSecond(earlier.untilMillis() / 1000)));
   }
 
-  private static ErasedList ofNewest(BlobIndex index) {
+  private static ErasedList fromNewestSnapshot(BlobIndex index) {
     Snapshot newest = index.repository().snapshots().choose(Optional.empty());
     var pages = new PageReader(index);
     if (!newest.general().stream().allMatch(page -> pages.rows(page).complete())) {

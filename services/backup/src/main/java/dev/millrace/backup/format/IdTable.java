@@ -84,7 +84,7 @@ final class IdTable implements AutoCloseable {
 
   /// The next slot that has the same id, or [#ABSENT].
   int next(int slot) {
-    return probe(after(slot), half(slots, slot, 0), half(slots, slot, 1));
+    return probe(followingSlot(slot), idHalf(slots, slot, 0), idHalf(slots, slot, 1));
   }
 
   /// Adds a slot for an id, with all fields set to 0, and returns the slot's number.
@@ -94,7 +94,7 @@ final class IdTable implements AutoCloseable {
     }
     int slot = initialSlot(id);
     while (used(slot)) {
-      slot = after(slot);
+      slot = followingSlot(slot);
     }
     slots.set(ValueLayout.JAVA_LONG, slot * SLOT_BYTES, id.high());
     slots.set(ValueLayout.JAVA_LONG, slot * SLOT_BYTES + Long.BYTES, id.low());
@@ -114,7 +114,7 @@ final class IdTable implements AutoCloseable {
   }
 
   Id128 id(int slot) {
-    return new Id128(half(slots, slot, 0), half(slots, slot, 1));
+    return new Id128(idHalf(slots, slot, 0), idHalf(slots, slot, 1));
   }
 
   /// The slots that are used.
@@ -126,7 +126,7 @@ final class IdTable implements AutoCloseable {
     return slots.get(ValueLayout.JAVA_INT, slot * SLOT_BYTES + USED_AT) != 0;
   }
 
-  private static long half(MemorySegment slots, int slot, long which) {
+  private static long idHalf(MemorySegment slots, int slot, long which) {
     return slots.get(ValueLayout.JAVA_LONG, slot * SLOT_BYTES + which * Long.BYTES);
   }
 
@@ -136,13 +136,13 @@ final class IdTable implements AutoCloseable {
             (id.high() * HASH_MULTIPLIER + id.low()) * HASH_MULTIPLIER, capacity);
   }
 
-  private int after(int slot) {
+  private int followingSlot(int slot) {
     return slot + 1 == capacity ? 0 : slot + 1;
   }
 
   private int probe(int first, long high, long low) {
-    for (int slot = first; used(slot); slot = after(slot)) {
-      if (half(slots, slot, 1) == low && half(slots, slot, 0) == high) {
+    for (int slot = first; used(slot); slot = followingSlot(slot)) {
+      if (idHalf(slots, slot, 1) == low && idHalf(slots, slot, 0) == high) {
         return slot;
       }
     }

@@ -15,7 +15,7 @@ public enum Integrity {
   }
 
   /// Returns whether the file's complete content is available.
-  public boolean whole() {
+  public boolean contentAvailable() {
     return this == INTACT || this == CORRECTED;
   }
 }

@@ -55,7 +55,7 @@ final class PackFile {
     }
     // If the whole target is unavailable, don't report this file as damaged.
     if (repository.marker().isEmpty() && !repository.exists()) {
-      throw repository.target().absent();
+      throw repository.target().noBackupError();
     }
     if (count.orElse(0) < 0) {
       return Optional.empty();
@@ -66,7 +66,7 @@ final class PackFile {
       salvage(file, 0, fileBytes);
     }
     Integrity found = Parity.correct(encrypted, fileBytes).worse(Integrity.CORRECTED);
-    return Optional.of(found.whole() || failedReads == 0 ? found : Integrity.UNREADABLE);
+    return Optional.of(found.contentAvailable() || failedReads == 0 ? found : Integrity.UNREADABLE);
   }
 
   /// Reads around bad sectors, by bisection.
@@ -102,7 +102,7 @@ final class PackFile {
   }
 
   /// The table of contents of the file that was loaded.
-  Optional<Pack> table(int fileBytes) {
+  Optional<Pack> tableOfContents(int fileBytes) {
     int end = fileBytes < Parity.fileBytes(0) ? -1 : Parity.payloadBytes(encrypted, fileBytes);
     if (end < Integer.BYTES || end > fileBytes) {
       return Optional.empty();
@@ -130,7 +130,7 @@ final class PackFile {
   boolean hasNewestKey(Id128 pack, int fileBytes) {
     ciphers.clear();
     ciphers.add(repository.key().packCipher(pack));
-    return table(fileBytes).isPresent();
+    return tableOfContents(fileBytes).isPresent();
   }
 
   private static byte[] atLeast(byte[] buffer, int length) {

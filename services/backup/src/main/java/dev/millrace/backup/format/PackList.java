@@ -48,14 +48,15 @@ public final class PackList implements AutoCloseable {
             indexFiles.put(file, Math.min(size, Repository.MAX_FILE_BYTES));
           }
         });
-    target.list(Pack.FOLDER, (file, size) -> listed(file, size, FIRST_COPY_FIELD));
+    target.list(Pack.FOLDER, (file, size) -> recordListedFile(file, size, FIRST_COPY_FIELD));
     target.list(
-        Repository.copyOf(Pack.FOLDER), (file, size) -> listed(file, size, SECOND_COPY_FIELD));
+        Repository.secondCopyName(Pack.FOLDER),
+        (file, size) -> recordListedFile(file, size, SECOND_COPY_FIELD));
   }
 
-  private void listed(String file, long size, int copy) {
+  private void recordListedFile(String file, long size, int copy) {
     heartbeat.run();
-    Pack.idOf(Repository.originalOf(file))
+    Pack.idOf(Repository.firstCopyName(file))
         .ifPresent(pack -> {
           int slot = packs.find(pack);
           packs.set(
@@ -77,7 +78,7 @@ public final class PackList implements AutoCloseable {
       repository.recordDamage(Pack.file(pack.id()), outcome);
     }
     if (!second && isStoredTwice(pack.id())) {
-      repository.recordDamage(Repository.copyOf(Pack.file(pack.id())), outcome);
+      repository.recordDamage(Repository.secondCopyName(Pack.file(pack.id())), outcome);
     }
     return slot;
   }
@@ -106,7 +107,7 @@ public final class PackList implements AutoCloseable {
         .filter(slot -> !seen.get(slot))
         .forEach(slot -> {
           heartbeat.run();
-          reader.table(packs.id(slot), fileBytes(slot)).ifPresent(unindexed);
+          reader.readTableOfContents(packs.id(slot), fileBytes(slot)).ifPresent(unindexed);
         });
   }
 
@@ -131,7 +132,7 @@ public final class PackList implements AutoCloseable {
   }
 
   /// The packs whose table of contents could not be read, so that their blobs are not known.
-  public List<Id128> withoutTable() {
+  public List<Id128> packsWithoutTable() {
     return packs
         .slots()
         .filter(slot -> packs.get(slot, EXPECTED_SIZE_FIELD) == 0 && !deleted.get(slot))

@@ -62,25 +62,25 @@ public final class PackReader {
   /// Reads blobs from the whole pack file, using parity and the second copy to recover from damage.
   /// Returns the blobs that still couldn't be read.
   ///
-  /// @param both whether to read the second copy even if the first is complete
+  /// @param checkBothCopies whether to read the second copy even if the first is complete
   private List<Pack.Blob> readWhole(
-      String name, int fileBytes, List<Pack.Blob> blobs, boolean both, Sink sink) {
+      String name, int fileBytes, List<Pack.Blob> blobs, boolean checkBothCopies, Sink sink) {
     List<Pack.Blob> bad = blobs;
     List<String> damaged = new ArrayList<>();
     Integrity worst = Integrity.LOST;
-    for (String copy : List.of(name, Repository.copyOf(name))) {
-      boolean expected = both || copy.equals(name);
+    for (String copy : List.of(name, Repository.secondCopyName(name))) {
+      boolean expected = checkBothCopies || copy.equals(name);
       if (!expected && bad.isEmpty()) {
         break;
       }
       Optional<Integrity> found = file.load(copy, fileBytes);
       boolean intact = false;
       if (found.isPresent()) {
-        List<Pack.Blob> badHere = file.decrypt(both ? blobs : bad, sink);
+        List<Pack.Blob> badHere = file.decrypt(checkBothCopies ? blobs : bad, sink);
         intact =
             found.get() == Integrity.INTACT
                 && badHere.isEmpty()
-                && file.table(fileBytes).isPresent();
+                && file.tableOfContents(fileBytes).isPresent();
         bad = bad.stream().filter(Set.copyOf(badHere)::contains).toList();
         worst = worst.worse(found.get());
       }
@@ -117,19 +117,20 @@ public final class PackReader {
   /// @param hasSecondCopy whether it has a second copy, which is written last
   public boolean hasNewestKey(Pack pack, boolean hasSecondCopy) {
     String name = Pack.file(pack.id());
-    return file.load(hasSecondCopy ? Repository.copyOf(name) : name, pack.fileBytes()).isPresent()
+    return file.load(hasSecondCopy ? Repository.secondCopyName(name) : name, pack.fileBytes())
+            .isPresent()
         && file.hasNewestKey(pack.id(), pack.fileBytes());
   }
 
   /// Reads the table of contents from the pack itself.
-  Optional<Pack> table(Id128 pack, int fileBytes) {
+  Optional<Pack> readTableOfContents(Id128 pack, int fileBytes) {
     String name = Pack.file(pack);
     file.selectPack(pack);
     Integrity worst = Integrity.LOST;
     if (fileBytes > 0 && fileBytes < Repository.MAX_FILE_BYTES) {
-      for (String copy : List.of(name, Repository.copyOf(name))) {
+      for (String copy : List.of(name, Repository.secondCopyName(name))) {
         Optional<Integrity> found = file.load(copy, fileBytes);
-        Optional<Pack> table = found.flatMap(_ -> file.table(fileBytes));
+        Optional<Pack> table = found.flatMap(_ -> file.tableOfContents(fileBytes));
         if (table.isPresent()) {
           if (!copy.equals(name) || found.orElseThrow() != Integrity.INTACT) {
             repository.recordDamage(name, Integrity.CORRECTED);

@@ -70,18 +70,18 @@ public final class PageReader {
   /// The buckets of a snapshot whose rows can be read, by id.
   public Map<Long, Bucket> buckets(Snapshot snapshot) {
     Map<Long, Bucket> buckets = new HashMap<>();
-    general(snapshot).forEach(row -> row.bucket().ifPresent(it -> buckets.put(it.id(), it)));
+    generalRows(snapshot).forEach(row -> row.bucket().ifPresent(it -> buckets.put(it.id(), it)));
     return buckets;
   }
 
   /// The general rows of a snapshot that can be read. The stream is lazy.
-  public Stream<CatalogRow> general(Snapshot snapshot) {
+  public Stream<CatalogRow> generalRows(Snapshot snapshot) {
     return snapshot.general().stream().flatMap(page -> rows(page).rows().stream());
   }
 
   /// Streams the readable general records of a snapshot.
   public Stream<StoredRecord> records(Snapshot snapshot) {
-    return general(snapshot).flatMap(row -> row.record().stream());
+    return generalRows(snapshot).flatMap(row -> row.record().stream());
   }
 
   private void read(List<Id128> ids, PackReader.Sink sink) {

@@ -54,8 +54,8 @@ public final class Repository {
   private final Map<String, BackupKey> earlierKeys = new ConcurrentHashMap<>();
   private final Map<String, Integrity> damage = new ConcurrentHashMap<>();
   private final AtomicLong writtenBytes = new AtomicLong();
-  private volatile boolean writesCopies = true;
-  private volatile boolean lackedBlob;
+  private volatile boolean writesSecondCopies = true;
+  private volatile boolean sawMissingBlob;
 
   /// Creates a repository without accessing the target.
   ///
@@ -72,7 +72,7 @@ public final class Repository {
   public Repository open() {
     Optional<TargetMarker> marker = marker();
     if (marker.isEmpty() && !exists()) {
-      throw target.absent();
+      throw target.noBackupError();
     }
     marker.ifPresent(
         it -> it.earlierKeys().forEach(text -> earlierKeys.put(text, BackupKey.parse(text))));
@@ -98,12 +98,12 @@ public final class Repository {
   }
 
   /// The name of the second copy of a file.
-  public static String copyOf(String file) {
+  public static String secondCopyName(String file) {
     return BackupTarget.COPIES + file;
   }
 
   /// The name of the first copy of a file, from the name of either.
-  public static String originalOf(String file) {
+  public static String firstCopyName(String file) {
     return file.startsWith(BackupTarget.COPIES)
         ? file.substring(BackupTarget.COPIES.length())
         : file;
@@ -115,7 +115,8 @@ public final class Repository {
   }
 
   boolean has(String file) {
-    return Stream.of(file, copyOf(file)).anyMatch(it -> target.read(it, 0, new byte[1], 1) >= 0);
+    return Stream.of(file, secondCopyName(file))
+        .anyMatch(it -> target.read(it, 0, new byte[1], 1) >= 0);
   }
 
   /// Reads the marker; absent when it is lost or unreadable.
@@ -138,7 +139,7 @@ public final class Repository {
       throw unreadable(BackupTarget.MARKER);
     }
     if (!exists()) {
-      throw target.absent();
+      throw target.noBackupError();
     }
     throw target.failure(
         ErrorCode.PRECONDITION_FAILED,
@@ -156,7 +157,7 @@ public final class Repository {
       return marker;
     }
     Copy first = load(BackupTarget.MARKER, INITIAL_READ_BYTES);
-    if (first.integrity.whole() && first.current) {
+    if (first.integrity.contentAvailable() && first.current) {
       return marker;
     }
     var changing =
@@ -166,12 +167,12 @@ public final class Repository {
   }
 
   /// Writes each file only once from now on, as release 0.3.0 does.
-  public void writeNoCopies() {
-    writesCopies = false;
+  public void disableSecondCopies() {
+    writesSecondCopies = false;
   }
 
   public boolean writesCopies() {
-    return writesCopies;
+    return writesSecondCopies;
   }
 
   void write(String file, byte[] plain) {
@@ -191,7 +192,7 @@ public final class Repository {
   void store(String file, byte[] bytes, int length, boolean hasSecondCopy) {
     Check.that(length < MAX_FILE_BYTES, "backup file of %d bytes", length);
     for (String name :
-        hasSecondCopy && writesCopies ? List.of(file, copyOf(file)) : List.of(file)) {
+        hasSecondCopy && writesSecondCopies ? List.of(file, secondCopyName(file)) : List.of(file)) {
       target.write(name, bytes, length);
       writtenBytes.addAndGet(length);
     }
@@ -206,7 +207,7 @@ public final class Repository {
   /// Deletes a file, and forgets its damage.
   public void delete(String file, boolean hasSecondCopy) {
     if (hasSecondCopy) {
-      target.delete(copyOf(file));
+      target.delete(secondCopyName(file));
     }
     target.delete(file);
     forgetDamage(file);
@@ -222,9 +223,9 @@ public final class Repository {
     return choose(
             file,
             first,
-            first.integrity.whole() || !isStoredTwice(file)
+            first.integrity.contentAvailable() || !isStoredTwice(file)
                 ? Copy.MISSING
-                : load(copyOf(file), expectedBytes))
+                : load(secondCopyName(file), expectedBytes))
         .map(Bytes::toArray);
   }
 
@@ -232,11 +233,11 @@ public final class Repository {
   /// damaged, missing or out of date, and the other is complete.
   public boolean needsRepair(String file) {
     Copy first = load(file, INITIAL_READ_BYTES);
-    Copy second = isStoredTwice(file) ? load(copyOf(file), INITIAL_READ_BYTES) : first;
+    Copy second = isStoredTwice(file) ? load(secondCopyName(file), INITIAL_READ_BYTES) : first;
     return choose(file, first, isStoredTwice(file) ? second : Copy.MISSING)
         .filter(plain ->
             !first.equals(new Copy(Integrity.INTACT, plain, true))
-                || (writesCopies && !second.equals(first)))
+                || (writesSecondCopies && !second.equals(first)))
         .isPresent();
   }
 
@@ -247,7 +248,10 @@ public final class Repository {
 
   private Optional<Bytes> choose(String file, Copy first, Copy second) {
     Optional<Bytes> plain =
-        Stream.of(first, second).filter(it -> it.integrity.whole()).findFirst().map(Copy::plain);
+        Stream.of(first, second)
+            .filter(it -> it.integrity.contentAvailable())
+            .findFirst()
+            .map(Copy::plain);
     Integrity outcome =
         plain.isPresent() ? Integrity.CORRECTED : first.integrity.worse(second.integrity);
 
@@ -255,7 +259,7 @@ public final class Repository {
       recordDamage(file, outcome);
     }
     if (second.integrity != Integrity.INTACT && !second.equals(Copy.MISSING)) {
-      recordDamage(copyOf(file), outcome);
+      recordDamage(secondCopyName(file), outcome);
     }
     return plain;
   }
@@ -273,7 +277,7 @@ public final class Repository {
     Integrity found = Parity.correct(bytes, length);
     return found == Integrity.LOST
         ? Copy.GARBLED
-        : open(originalOf(name), bytes, Parity.payloadBytes(bytes, length), found);
+        : open(firstCopyName(name), bytes, Parity.payloadBytes(bytes, length), found);
   }
 
   /// Calls [BackupTarget#read], and returns nothing if the disk fails to read these bytes.
@@ -326,17 +330,17 @@ public final class Repository {
 
   /// Records that a requested blob isn't in any pack.
   void recordMissingBlob() {
-    lackedBlob = true;
+    sawMissingBlob = true;
   }
 
   /// Whether a reader has met a damaged file or a missing blob.
-  public boolean metDamage() {
-    return lackedBlob || !damage.isEmpty();
+  public boolean hasSeenDamage() {
+    return sawMissingBlob || !damage.isEmpty();
   }
 
   void forgetDamage(String file) {
     damage.remove(file);
-    damage.remove(copyOf(file));
+    damage.remove(secondCopyName(file));
   }
 
   /// Returns the worst state in which any reader has found a file.
@@ -348,7 +352,7 @@ public final class Repository {
   /// a blob that wasn't found may still be intact.
   public Optional<String> firstUnreadable() {
     return damage().keySet().stream()
-        .filter(file -> Pack.idOf(originalOf(file)).isPresent() || !isStoredTwice(file))
+        .filter(file -> Pack.idOf(firstCopyName(file)).isPresent() || !isStoredTwice(file))
         .filter(file -> integrity(file) == Integrity.UNREADABLE)
         .findFirst();
   }

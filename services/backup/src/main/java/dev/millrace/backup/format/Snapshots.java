@@ -38,13 +38,13 @@ public final class Snapshots {
   /// Returns the ids of all snapshots of which at least one copy exists, oldest first.
   public List<String> ids() {
     Set<String> ids = new TreeSet<>();
-    for (String folder : List.of(FOLDER, Repository.copyOf(FOLDER))) {
+    for (String folder : List.of(FOLDER, Repository.secondCopyName(FOLDER))) {
       repository
           .target()
           .list(
               folder,
               (file, _) -> {
-                Matcher name = FILE.matcher(Repository.originalOf(file));
+                Matcher name = FILE.matcher(Repository.firstCopyName(file));
                 if (name.matches()) {
                   ids.add(name.group(1));
                 }
@@ -55,10 +55,10 @@ public final class Snapshots {
 
   /// Returns an id for a new snapshot, which sorts after all existing ones.
   ///
-  /// @param known additional ids that the store knows of, which the target may have lost
-  public String nextId(List<String> known) {
+  /// @param knownIds additional ids that the store knows of, which the target may have lost
+  public String nextId(List<String> knownIds) {
     int last =
-        Stream.concat(ids().stream(), known.stream())
+        Stream.concat(ids().stream(), knownIds.stream())
             .mapToInt(id -> Integer.parseInt(id.substring(0, DIGITS)))
             .max()
             .orElse(0);

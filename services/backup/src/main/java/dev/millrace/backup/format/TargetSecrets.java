@@ -19,15 +19,15 @@ import java.util.stream.Stream;
 public record TargetSecrets(
     String address, Map<String, String> variables, BackupKey key, List<String> earlierKeys) {
 
-  private static final String NAME = "variables";
+  private static final String ENCRYPTION_LABEL = "variables";
 
   record Variables(Map<String, String> values, List<String> earlierKeys) {}
 
   /// Decrypts the result of [#encrypt].
-  public static TargetSecrets of(SealedTarget sealed, MasterKeys keys) {
+  public static TargetSecrets decrypt(SealedTarget sealed, MasterKeys keys) {
     Base64.Decoder base64 = Base64.getDecoder();
     var key = new BackupKey(keys.unwrap(wrappedKey(sealed)));
-    byte[] json = key.decrypt(NAME, base64.decode(sealed.variables())).orElseThrow();
+    byte[] json = key.decrypt(ENCRYPTION_LABEL, base64.decode(sealed.variables())).orElseThrow();
     Variables secrets = RecordJson.read(json, Variables.class);
     return new TargetSecrets(sealed.target(), secrets.values(), key, secrets.earlierKeys());
   }
@@ -43,9 +43,9 @@ public record TargetSecrets(
 
   /// Returns these secrets combined with all the keys that a store knows for the target. If the
   /// store doesn't know this key, it is treated as the newest.
-  public TargetSecrets withKeysOf(TargetSecrets known) {
-    var all = new TargetSecrets(address, variables, known.key, known.earlierKeys);
-    return known.key.text().equals(key.text()) || known.earlierKeys.contains(key.text())
+  public TargetSecrets withKeysOf(TargetSecrets stored) {
+    var all = new TargetSecrets(address, variables, stored.key, stored.earlierKeys);
+    return stored.key.text().equals(key.text()) || stored.earlierKeys.contains(key.text())
         ? all
         : all.replacingKey(key);
   }
@@ -69,13 +69,14 @@ public record TargetSecrets(
         wrapped.masterKeyNumber(),
         base64.encodeToString(wrapped.wrapped().toArray()),
         base64.encodeToString(
-            key.encrypt(NAME, RecordJson.bytes(new Variables(variables, earlierKeys)))));
+            key.encrypt(
+                ENCRYPTION_LABEL, RecordJson.bytes(new Variables(variables, earlierKeys)))));
   }
 
   /// Returns whether a stored target has this recovery key, which makes it the same target even
   /// under another address.
   public boolean isSameAs(SealedTarget other, MasterKeys keys) {
-    return canDecrypt(other, keys) && of(other, keys).key().text().equals(key.text());
+    return canDecrypt(other, keys) && decrypt(other, keys).key().text().equals(key.text());
   }
 
   public BackupTarget target() {
@@ -91,10 +92,10 @@ public record TargetSecrets(
     return repository().open();
   }
 
-  /// Opens the repository for work that can be cancelled. See [BackupTarget#whileWaiting].
+  /// Opens the repository for work that can be cancelled. See [BackupTarget#setWaitCallback].
   public Repository open(Runnable cancellationCheck) {
     Repository repository = repository();
-    repository.target().whileWaiting(cancellationCheck);
+    repository.target().setWaitCallback(cancellationCheck);
     return repository.open();
   }
 

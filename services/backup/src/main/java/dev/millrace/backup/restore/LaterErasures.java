@@ -31,7 +31,7 @@ final class LaterErasures {
   private LaterErasures() {}
 
   /// Calls `work` with a predicate that is true for erased versions.
-  static void with(
+  static void withErasedPredicate(
       Snapshot snapshot,
       BlobIndex index,
       ErasedList erased,
@@ -41,7 +41,7 @@ final class LaterErasures {
 
     var pages = new PageReader(index);
     if (erased.isEmpty()
-        || (erased.since(ErasedList.of(pages.records(snapshot))).isEmpty()
+        || (erased.notIn(ErasedList.of(pages.records(snapshot))).isEmpty()
             && pages.records(snapshot).noneMatch(RestoredErasures::isUnfinished))) {
       work.accept(_ -> false);
       return;

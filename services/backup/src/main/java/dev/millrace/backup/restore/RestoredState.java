@@ -63,7 +63,7 @@ final class RestoredState {
     new RestoredAccess(catalog, StoredKinds.all()).suspend().ifPresent(notes::add);
     try (var audit = Audit.shortLived(records, clock, ids)) {
       records.change(
-          audit.entry(
+          audit.entryAsChange(
               Caller.HOME,
               "restore-backup",
               restored.source().target() + " " + restored.snapshot()));
@@ -74,19 +74,19 @@ final class RestoredState {
   /// Gives up ownership of the backup targets, because the original store may still write to them.
   /// They stay registered, because they contain this store's data.
   private void disownTargets(BackupRecords.Restored restored, MasterKeys keys) {
-    TargetSecrets source = TargetSecrets.of(restored.source(), keys);
+    TargetSecrets source = TargetSecrets.decrypt(restored.source(), keys);
     for (BackupRecords.StoredTarget target : new BackupRecords(catalog).targets()) {
       // Mark the restored backup as this target's last success. The snapshot can't contain that
       // fact, because it was taken before the backup finished.
-      var known =
+      var updatedTarget =
           target.address().equals(restored.source().target())
                   || source.isSameAs(target.sealed(), keys)
               ? target.succeeded(restored.snapshotMillis())
               : target;
-      records.change(BackupRecords.TARGETS.put(target.address(), known.disowned()));
+      records.change(BackupRecords.TARGETS.put(target.address(), updatedTarget.disowned()));
       // Forget the expected snapshots, because the original store may have pruned them since.
-      for (StoredDisk disk : new DiskRecords(catalog, clock).of(target.address())) {
-        SnapshotIds held = SnapshotIds.NONE.withHeld(disk.snapshots().held());
+      for (StoredDisk disk : new DiskRecords(catalog, clock).disksOf(target.address())) {
+        SnapshotIds held = SnapshotIds.NONE.withSnapshotsOfOtherStore(disk.snapshots().held());
         records.change(DiskRecords.put(disk.with(held, disk.lastGoodMillis())));
       }
     }

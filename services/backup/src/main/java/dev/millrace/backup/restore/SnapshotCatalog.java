@@ -43,7 +43,7 @@ final class SnapshotCatalog {
     List<String> failures = new ArrayList<>();
     if (!complete) {
       List<BucketName> unnamed =
-          catalog.rows().replaceLost(snapshot.featureFormat(), snapshot.createdMillis());
+          catalog.rows().recreateMissingRows(snapshot.featureFormat(), snapshot.createdMillis());
       failures.add(
           "restore: the backup has lost some of its accounts, rules or jobs%s: try another snapshot or target, or check permissions and policies before you resume"
               .formatted(unnamed.isEmpty() ? "" : ", and the names of the buckets " + unnamed));

@@ -71,8 +71,8 @@ public final class SnapshotFiles implements AutoCloseable {
   }
 
   /// Streams the readable rows that aren't versions. General records come before jobs.
-  public Stream<CatalogRow> general() {
-    return pages.general(snapshot);
+  public Stream<CatalogRow> generalRows() {
+    return pages.generalRows(snapshot);
   }
 
   /// The erasures that the target knows of.
@@ -84,7 +84,8 @@ public final class SnapshotFiles implements AutoCloseable {
   ///
   /// @param further additional erasures that the target may not know about
   public void withErased(ErasedList further, Consumer<Predicate<StoredVersion>> work) {
-    LaterErasures.with(snapshot, index, erasures().plus(further), scratch, heartbeat, work);
+    LaterErasures.withErasedPredicate(
+        snapshot, index, erasures().plus(further), scratch, heartbeat, work);
   }
 
   /// Calls `action` for each file that a listing of this prefix would have shown at the time of the
@@ -127,7 +128,7 @@ public final class SnapshotFiles implements AutoCloseable {
           ObjectVersion version = row.version(bucket.name());
           if (!history.isEmpty() && !version.key().equals(history.getFirst().key())) {
             if (!visitor.test(history)) {
-              gaps.requireNone(bucket, prefix, firstUnreadableFile());
+              gaps.requireNoGaps(bucket, prefix, firstUnreadableFile());
               return;
             }
             history = new ArrayList<>();
@@ -142,7 +143,7 @@ public final class SnapshotFiles implements AutoCloseable {
     if (!history.isEmpty()) {
       var _ = visitor.test(history);
     }
-    gaps.requireNone(bucket, prefix, firstUnreadableFile());
+    gaps.requireNoGaps(bucket, prefix, firstUnreadableFile());
   }
 
   private Optional<String> firstUnreadableFile() {
@@ -202,7 +203,7 @@ public final class SnapshotFiles implements AutoCloseable {
           "bucket '%s': not in snapshot %s: check the name, or choose another --snapshot"
               .formatted(name, snapshot.id()));
     }
-    List<Bucket> unnamed = unnamedBuckets();
+    List<Bucket> unnamed = standInsForLostBuckets();
     return unnamed.stream()
         .filter(it -> it.name().equals(name))
         .findAny()
@@ -221,13 +222,13 @@ public final class SnapshotFiles implements AutoCloseable {
 
   /// Returns stand-ins for the buckets that have file versions in the snapshot, but whose own rows
   /// are lost.
-  private List<Bucket> unnamedBuckets() {
-    Set<Long> named = pages.buckets(snapshot).keySet();
+  private List<Bucket> standInsForLostBuckets() {
+    Set<Long> readableBucketIds = pages.buckets(snapshot).keySet();
     return snapshot.versions().stream()
         .flatMap(page -> pages.rows(page).rows().stream())
         .map(CatalogRow::bucketId)
         .distinct()
-        .filter(id -> !named.contains(id))
+        .filter(id -> !readableBucketIds.contains(id))
         .map(RowImport::standInBucket)
         .toList();
   }

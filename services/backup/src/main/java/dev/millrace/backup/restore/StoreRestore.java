@@ -72,7 +72,7 @@ public final class StoreRestore {
     this.progress = progress;
   }
 
-  public BackupReport into(Destination destination) {
+  public BackupReport restoreInto(Destination destination) {
     CatalogConfig config = destination.catalog();
     MasterKeys keys =
         MasterKeys.receive(
@@ -134,7 +134,8 @@ public final class StoreRestore {
               .formatted(repository.damage().firstKey()));
     }
     var _ =
-        new Verification(repository, KnownSnapshots.NONE, progress).afterReading(config.folder());
+        new Verification(repository, KnownSnapshots.NONE, progress)
+            .recordDamageAfterReading(config.folder());
     return new BackupReport(Optional.of(snapshot.id()), snapshot.figures(), notes, failures);
   }
 
@@ -143,7 +144,7 @@ public final class StoreRestore {
   /// differ, the longer time wins.
   private Map<String, String> settings(Catalog catalog) {
     Map<String, String> settings = new HashMap<>(snapshot.settings());
-    ExpiryForecast.period(catalog)
+    ExpiryForecast.retentionPerDownload(catalog)
         .ifPresent(period ->
             settings.merge(
                 "compute.keep-results",
@@ -169,9 +170,9 @@ public final class StoreRestore {
 
   private static VolumeRestorer restorer(Catalog catalog, VolumeService volumes) {
     return (id, _, writer) -> {
-      Volume row = catalog.query(new CatalogQuery.GetVolume(id)).orElseThrow();
-      volumes.open(id, row.epoch());
-      writer.accept(row);
+      Volume volume = catalog.query(new CatalogQuery.GetVolume(id)).orElseThrow();
+      volumes.open(id, volume.epoch());
+      writer.accept(volume);
     };
   }
 }

@@ -69,7 +69,7 @@ final class VersionGaps {
   /// pages.
   ///
   /// @param unread a backup file that couldn't be read, if any, to mention in the message
-  void requireNone(Bucket bucket, String prefix, Optional<String> unread) {
+  void requireNoGaps(Bucket bucket, String prefix, Optional<String> unread) {
     Optional<String> where =
         describe(gap -> gap.mayConcern(bucket, prefix), row -> row.bucketId() == bucket.id());
     if (where.isPresent()) {
@@ -85,7 +85,7 @@ final class VersionGaps {
     }
   }
 
-  private Optional<String> describe(Predicate<Gap> which, Predicate<CatalogRow> named) {
+  private Optional<String> describe(Predicate<Gap> which, Predicate<CatalogRow> canBeNamed) {
     closeGap(Optional.empty());
     List<String> places =
         gaps.stream()
@@ -93,8 +93,8 @@ final class VersionGaps {
             .map(gap ->
                 "between %s and %s"
                     .formatted(
-                        gap.before.filter(named).map(this::name).orElse("the beginning"),
-                        gap.after.filter(named).map(this::name).orElse("the end")))
+                        gap.before.filter(canBeNamed).map(this::name).orElse("the beginning"),
+                        gap.after.filter(canBeNamed).map(this::name).orElse("the end")))
             .toList();
     return places.isEmpty()
         ? Optional.empty()

@@ -64,7 +64,7 @@ final class ChunkCopy {
     try (var pool =
         WorkerPool.withLongQueue(
             () -> new Worker(PackWriter.ofChunks(index.repository(), newIndex)))) {
-      rows.chunks(chunk -> {
+      rows.forEachReferencedChunk(chunk -> {
         if (!index.has(Ids.ofChunk(chunk))) {
           pool.submit(worker -> copy(chunk, worker, count));
         }
@@ -95,7 +95,7 @@ final class ChunkCopy {
           worker.blob = new byte[length + RecoveryCodec.MAX_BYTES];
         }
         store.chunks().read(info, worker.blob);
-        Blobs.complete(info, worker.blob);
+        Blobs.appendTrailer(info, worker.blob);
         return OptionalInt.of(length);
       } catch (MillraceException e) {
         if (isLost(chunk, e, attempt)) {
@@ -111,12 +111,12 @@ final class ChunkCopy {
   /// Decides whether a failed read means that the chunk is lost. Returns false to try again, and
   /// throws if the backup must stop.
   private boolean isLost(ChunkId chunk, MillraceException failure, int attempt) {
-    var before =
+    var previousChunk =
         Optional.of(new ChunkId(chunk.volumeNumber(), chunk.local() - 1))
             .filter(it -> it.compareTo(chunk) < 0);
     if (!store
         .catalog()
-        .query(new CatalogQuery.ListChunks(chunk.volume(), before))
+        .query(new CatalogQuery.ListChunks(chunk.volume(), previousChunk))
         .contains(chunk)) {
       throw new MillraceException(
           ErrorCode.CHUNK_GONE,

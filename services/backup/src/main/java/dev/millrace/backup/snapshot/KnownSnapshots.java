@@ -20,13 +20,13 @@ public interface KnownSnapshots {
         }
 
         @Override
-        public void unsettle(List<String> ids) {}
+        public void markUnsettled(List<String> ids) {}
 
         @Override
-        public void deleted(List<String> ids) {}
+        public void recordDeleted(List<String> ids) {}
 
         @Override
-        public void found(List<SnapshotState> states) {}
+        public void recordStates(List<SnapshotState> states) {}
       };
 
   /// Returns the ids of the snapshots that should exist.
@@ -37,10 +37,10 @@ public interface KnownSnapshots {
   List<String> unsettled();
 
   /// Marks snapshots as unsettled. Call it before writing or deleting them.
-  void unsettle(List<String> ids);
+  void markUnsettled(List<String> ids);
 
-  void deleted(List<String> ids);
+  void recordDeleted(List<String> ids);
 
   /// Records the state of all the target's snapshots, oldest first.
-  void found(List<SnapshotState> states);
+  void recordStates(List<SnapshotState> states);
 }

@@ -67,7 +67,7 @@ public final class ProblemMessages {
                         + forget));
   }
 
-  static String ofFile(Repository repository, String file) {
+  static String damagedFile(Repository repository, String file) {
     return message(
         repository,
         file

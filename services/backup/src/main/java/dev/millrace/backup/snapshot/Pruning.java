@@ -60,13 +60,14 @@ public final class Pruning {
       Optional<Long> cleanMillis) {}
 
   private final Repository repository;
-  private final KnownSnapshots known;
+  private final KnownSnapshots knownSnapshots;
   private final Path scratch;
   private final TaskProgress progress;
 
-  public Pruning(Repository repository, KnownSnapshots known, Path scratch, TaskProgress progress) {
+  public Pruning(
+      Repository repository, KnownSnapshots knownSnapshots, Path scratch, TaskProgress progress) {
     this.repository = repository;
-    this.known = known;
+    this.knownSnapshots = knownSnapshots;
     this.scratch = scratch;
     this.progress = progress;
   }
@@ -79,10 +80,10 @@ public final class Pruning {
     List<String> ids = repository.snapshots().ids();
     try (TargetInspection inspection =
         TargetInspection.begin(repository, scratch, progress, _ -> {})) {
-      List<SnapshotState> states = inspection.mark(ids);
+      List<SnapshotState> states = inspection.markNeeded(ids);
       inspection.requireReadable(dryRun);
-      known.found(states);
-      ProblemMessages.missing(repository, known.expected(), ids).ifPresent(this::refuse);
+      knownSnapshots.recordStates(states);
+      ProblemMessages.missing(repository, knownSnapshots.expected(), ids).ifPresent(this::refuse);
       states.stream().filter(it -> it.summary().isEmpty()).forEach(this::refuse);
       List<SnapshotSummary> all = states.stream().flatMap(it -> it.summary().stream()).toList();
       Set<String> chosen =
@@ -95,7 +96,7 @@ public final class Pruning {
       List<SnapshotSummary> kept = all.stream().filter(it -> chosen.contains(it.id())).toList();
       List<SnapshotSummary> removed = all.stream().filter(it -> !chosen.contains(it.id())).toList();
       if (!removed.isEmpty()) {
-        states = inspection.mark(kept.stream().map(SnapshotSummary::id).toList());
+        states = inspection.markNeeded(kept.stream().map(SnapshotSummary::id).toList());
       }
       states.stream().filter(it -> !it.traced()).forEach(this::refuse);
       long oldestMillis =
@@ -110,12 +111,12 @@ public final class Pruning {
       }
       // An unsettled snapshot may exist although the listing didn't show it. Delete it now, so that
       // it can't reappear after its blobs are gone.
-      delete(known.unsettled().stream().filter(id -> !ids.contains(id)).toList());
+      delete(knownSnapshots.unsettled().stream().filter(id -> !ids.contains(id)).toList());
       delete(removed.stream().map(SnapshotSummary::id).toList());
       long writtenBytes = repository.writtenBytes();
       boolean noUnneededBlobs = deletePacks(inspection, repacking, plan, newIndex, states);
       long freedBytes = repacking.deletedBytes() - (repository.writtenBytes() - writtenBytes);
-      var _ = inspection.note(states);
+      var _ = inspection.writeDamageNote(states);
       return new Outcome(
           kept,
           removed,
@@ -136,13 +137,13 @@ public final class Pruning {
       List<SnapshotState> states) {
     BlobIndex index = inspection.index();
     repository.target().discardPartial();
-    var noUnneededBlobs = new AtomicBoolean(repacking.deleteWithoutTable(states, _ -> true));
+    var noUnneededBlobs = new AtomicBoolean(repacking.deletePacksWithoutTable(states, _ -> true));
     boolean hasAllTables = noUnneededBlobs.get();
     repacking.run(
         plan,
         pack -> {
           newIndex.add(pack);
-          if (index.neededOf(pack).blobs().size() < pack.blobs().size()) {
+          if (index.neededBlobsIn(pack).blobs().size() < pack.blobs().size()) {
             noUnneededBlobs.set(false);
           }
         });
@@ -152,7 +153,7 @@ public final class Pruning {
     for (String file : index.packs().indexFiles()) {
       progress.requireSoleWriter();
       // An unreadable index file may hold the only copy of a pack's table of contents.
-      if (hasAllTables || repository.integrity(file).whole()) {
+      if (hasAllTables || repository.integrity(file).contentAvailable()) {
         repository.delete(file);
       }
     }
@@ -182,7 +183,7 @@ public final class Pruning {
             .toList();
     try (TargetInspection inspection =
         TargetInspection.begin(repository, scratch, progress, _ -> {})) {
-      List<SnapshotState> others = new ArrayList<>(inspection.mark(ids));
+      List<SnapshotState> others = new ArrayList<>(inspection.markNeeded(ids));
       SnapshotState state = others.remove(ids.indexOf(id));
       if (!force && ProblemMessages.unreadableFile(repository, state).isPresent()) {
         throw new MillraceException(
@@ -199,7 +200,7 @@ public final class Pruning {
             "was kept because there is no other undamaged snapshot: create one with 'millrace backup run'");
       }
       delete(List.of(id));
-      known.found(others);
+      knownSnapshots.recordStates(others);
     }
   }
 
@@ -209,12 +210,12 @@ public final class Pruning {
 
   private void delete(List<String> ids) {
     for (List<String> some : ids.stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
-      known.unsettle(some);
+      knownSnapshots.markUnsettled(some);
       for (String id : some) {
         progress.requireSoleWriter();
         repository.snapshots().delete(id);
       }
-      known.deleted(some);
+      knownSnapshots.recordDeleted(some);
     }
   }
 }

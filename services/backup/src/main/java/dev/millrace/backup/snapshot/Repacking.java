@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 
 /// Deletes a backup's pack files, after copying any blobs that are still needed into new packs. No
 /// other code deletes packs. A blob is needed if it belongs to a snapshot that was passed to
-/// `TargetInspection.mark`.
+/// `TargetInspection.markNeeded`.
 ///
 /// A pack is deleted only when every needed blob in it has been read from another pack, or is
 /// durable in a new one. Deletion comes before writing, so this works on a full target.
@@ -51,7 +51,7 @@ final class Repacking {
   /// Plans what to do with the chosen packs, without changing anything.
   PackPlan plan(Predicate<Id128> chosen, boolean thorough) {
     Predicate<Id128> which =
-        chosen.and(Predicate.not(Set.copyOf(index.packs().withoutTable())::contains));
+        chosen.and(Predicate.not(Set.copyOf(index.packs().packsWithoutTable())::contains));
     // One copy of a blob may be dropped in favour of another only after that other copy has been
     // read.
     Set<Id128> sharing = new HashSet<>();
@@ -75,13 +75,13 @@ final class Repacking {
   }
 
   private PackPlan.Use use(Pack pack) {
-    BlobIndex.Selection needed = index.neededOf(pack);
+    BlobIndex.Selection needed = index.neededBlobsIn(pack);
     return new PackPlan.Use(
         pack.id(),
         index.packs().isStoredTwice(pack.id()) ? 2 : 1,
         needed.encryptedBytes(),
         pack.blobs().stream().mapToLong(Pack.Blob::encryptedBytes).sum() - needed.encryptedBytes(),
-        !repository.integrity(Pack.file(pack.id())).whole(),
+        !repository.integrity(Pack.file(pack.id())).contentAvailable(),
         !needed.blobs().stream().map(Pack.Blob::id).allMatch(index::has)
             || !inspection.hasVerified(index.packsSharingWith(pack)));
   }
@@ -104,8 +104,8 @@ final class Repacking {
 
   private boolean move(Pack pack) {
     PackReader.Sink sink =
-        (id, blob, length) -> (index.isOfCatalog(id) ? catalog : chunks).add(id, blob, length);
-    if (index.read(reader, index.neededOf(pack), sink) > 0) {
+        (id, blob, length) -> (index.isCatalogBlob(id) ? catalog : chunks).add(id, blob, length);
+    if (index.read(reader, index.neededBlobsIn(pack), sink) > 0) {
       return false;
     }
     moved.add(pack);
@@ -125,11 +125,11 @@ final class Repacking {
 
   /// Deletes the selected packs whose table of contents is lost, provided that the marked snapshots
   /// are complete without them. Returns whether no such pack remains.
-  boolean deleteWithoutTable(List<SnapshotState> marked, Predicate<Id128> which) {
+  boolean deletePacksWithoutTable(List<SnapshotState> marked, Predicate<Id128> which) {
     if (marked.stream().allMatch(it -> it.absentParts() == 0)) {
-      index.packs().withoutTable().stream().filter(which).forEach(this::delete);
+      index.packs().packsWithoutTable().stream().filter(which).forEach(this::delete);
     }
-    return index.packs().withoutTable().isEmpty();
+    return index.packs().packsWithoutTable().isEmpty();
   }
 
   private void delete(Id128 pack) {

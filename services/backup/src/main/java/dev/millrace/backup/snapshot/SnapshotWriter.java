@@ -82,7 +82,7 @@ public final class SnapshotWriter {
 
   /// Backs up the store's current state. The caller must have taken the [GarbageHold], which keeps
   /// deleted chunks from being freed in the meantime.
-  public Snapshot write(KnownSnapshots known) {
+  public Snapshot write(KnownSnapshots knownSnapshots) {
     repository.target().discardPartial();
     Path checkpoint = scratch.resolve("checkpoint");
     try (TargetInspection inspection =
@@ -91,7 +91,8 @@ public final class SnapshotWriter {
       inspection.requireReadable(false);
       newIndex.flush();
       long createdMillis = store.clock().latestMillis();
-      Optional<String> foreign = ErasureLog.extend(repository, ErasedList.read(store.catalog()));
+      Optional<String> foreignErasures =
+          ErasureLog.extend(repository, ErasedList.read(store.catalog()));
       long taskRevision = revision(store.catalog().query(TASK));
       store.checkpoint().accept(checkpoint);
       try (var tables = new RocksTables(checkpoint)) {
@@ -101,9 +102,14 @@ public final class SnapshotWriter {
               "backup: the catalog returned an outdated checkpoint: check the disk that holds the home, and run it again");
         }
         Snapshot snapshot =
-            write(new RowExport(tables), inspection.index(), known, createdMillis, foreign);
+            write(
+                new RowExport(tables),
+                inspection.index(),
+                knownSnapshots,
+                createdMillis,
+                foreignErasures);
         progress.requireSoleWriter();
-        known.unsettle(List.of(snapshot.id()));
+        knownSnapshots.markUnsettled(List.of(snapshot.id()));
         repository.snapshots().write(snapshot);
         return snapshot;
       }
@@ -119,31 +125,31 @@ public final class SnapshotWriter {
   private Snapshot write(
       RowExport rows,
       BlobIndex index,
-      KnownSnapshots known,
+      KnownSnapshots knownSnapshots,
       long createdMillis,
-      Optional<String> foreign) {
+      Optional<String> foreignErasures) {
     var packs = PackWriter.ofCatalog(repository, newIndex);
     Function<byte[], Id128> save =
         blob -> {
           Id128 id = Ids.ofContent(blob);
-          if (!index.hasInSoundPack(id)) {
+          if (!index.hasInUndamagedPack(id)) {
             packs.add(id, blob, blob.length);
           }
           progress.report(repository.writtenBytes(), 0);
           return id;
         };
     var general = new PageWriter(save);
-    rows.general(row -> {
+    rows.exportNonVersionRows(row -> {
       row.bucket().filter(it -> !it.name().system()).ifPresent(it -> usersBuckets.add(it.id()));
       general.add(save.apply(Blobs.of(row)));
     });
     var files = new PageWriter(save);
-    rows.versions(row -> {
+    rows.exportVersions(row -> {
       count(row);
       files.add(save.apply(Blobs.of(row)));
     });
     var chunks = new PageWriter(save);
-    rows.chunks(chunk -> {
+    rows.forEachReferencedChunk(chunk -> {
       newChunks += index.has(Ids.ofChunk(chunk)) ? 0 : 1;
       chunks.add(Ids.ofChunk(chunk));
     });
@@ -158,7 +164,10 @@ public final class SnapshotWriter {
     return new Snapshot(
         repository
             .snapshots()
-            .nextId(Stream.concat(known.expected().stream(), known.unsettled().stream()).toList()),
+            .nextId(
+                Stream.concat(
+                        knownSnapshots.expected().stream(), knownSnapshots.unsettled().stream())
+                    .toList()),
         createdMillis,
         rows.format(),
         masterKeys(),
@@ -167,7 +176,7 @@ public final class SnapshotWriter {
         versionPages,
         chunkPages,
         store.settings(),
-        foreign);
+        foreignErasures);
   }
 
   private void count(CatalogRow row) {

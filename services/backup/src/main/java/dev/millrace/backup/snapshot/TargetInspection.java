@@ -71,7 +71,7 @@ final class TargetInspection implements AutoCloseable {
           Stream.concat(
                   inspection.recordedDamage().files().stream(),
                   repository.damage().keySet().stream())
-              .flatMap(file -> Pack.idOf(Repository.originalOf(file)).stream())
+              .flatMap(file -> Pack.idOf(Repository.firstCopyName(file)).stream())
               .collect(Collectors.toSet()));
       return inspection;
     } catch (RuntimeException e) {
@@ -154,7 +154,7 @@ final class TargetInspection implements AutoCloseable {
   }
 
   /// Determines what these snapshots are missing, and marks their blobs, and no others, as needed.
-  List<SnapshotState> mark(List<String> ids) {
+  List<SnapshotState> markNeeded(List<String> ids) {
     index.clearMarks();
     lostBlobs.clear();
     var pages = new PageReader(index);
@@ -165,7 +165,7 @@ final class TargetInspection implements AutoCloseable {
       Optional<Snapshot> snapshot = repository.snapshots().find(id);
       Set<String> ofChunks = Set.copyOf(snapshot.map(Snapshot::chunks).orElse(List.of()));
       long absent = snapshot.isPresent() ? 0 : 1;
-      boolean traced = snapshot.isPresent();
+      boolean allPagesRead = snapshot.isPresent();
       for (String page : snapshot.map(Snapshot::pages).orElse(List.of())) {
         progress.check();
         if (index.markNeeded(Id128.parse(page), true)) {
@@ -183,11 +183,14 @@ final class TargetInspection implements AutoCloseable {
           }
         }
         absent += absentOfPage.getOrDefault(page, 0);
-        traced &= !lostPages.contains(page);
+        allPagesRead &= !lostPages.contains(page);
       }
       states.add(
           new SnapshotState(
-              id, snapshot.map(it -> it.summary(repository.target().address())), absent, traced));
+              id,
+              snapshot.map(it -> it.summary(repository.target().address())),
+              absent,
+              allPagesRead));
     }
     findMissingPacks();
     return states.reversed();
@@ -214,7 +217,7 @@ final class TargetInspection implements AutoCloseable {
 
   /// Writes the damage note for the next task and for listings. Returns an error message if that
   /// fails.
-  Optional<String> note(List<SnapshotState> states) {
+  Optional<String> writeDamageNote(List<SnapshotState> states) {
     return write(
         states.stream()
             .filter(SnapshotState::damaged)

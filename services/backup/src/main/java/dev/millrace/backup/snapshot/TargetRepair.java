@@ -30,13 +30,13 @@ public final class TargetRepair {
   public record Outcome(List<SnapshotState> states, List<String> failures, boolean hasEarlierKey) {}
 
   private final Repository repository;
-  private final KnownSnapshots known;
+  private final KnownSnapshots knownSnapshots;
   private final TaskProgress progress;
   private final IndexWriter newIndex;
 
-  public TargetRepair(Repository repository, KnownSnapshots known, TaskProgress progress) {
+  public TargetRepair(Repository repository, KnownSnapshots knownSnapshots, TaskProgress progress) {
     this.repository = repository;
-    this.known = known;
+    this.knownSnapshots = knownSnapshots;
     this.progress = progress;
     this.newIndex = new IndexWriter(repository);
   }
@@ -45,22 +45,23 @@ public final class TargetRepair {
     List<String> ids = repository.snapshots().ids();
     try (TargetInspection inspection =
         TargetInspection.begin(repository, scratch, progress, newIndex::add)) {
-      List<SnapshotState> states = inspection.mark(ids);
-      known.found(states);
-      Optional<String> missing = ProblemMessages.missing(repository, known.expected(), ids);
+      List<SnapshotState> states = inspection.markNeeded(ids);
+      knownSnapshots.recordStates(states);
+      Optional<String> missing =
+          ProblemMessages.missing(repository, knownSnapshots.expected(), ids);
       boolean keyWasReplaced = !marker.earlierKeys().isEmpty();
       TargetInspection.documents(ids).forEach(this::repair);
       repairPacks(inspection.index(), keyWasReplaced);
       boolean allBlobsKnown =
           missing.isEmpty()
-              && ids.containsAll(known.unsettled())
+              && ids.containsAll(knownSnapshots.unsettled())
               && states.stream().allMatch(SnapshotState::traced);
       boolean hasAllTables = allBlobsKnown && removeLostPacks(inspection, states);
       newIndex.flush();
       repairIndex(inspection.index(), keyWasReplaced, hasAllTables);
       List<String> failures = new ArrayList<>(missing.stream().toList());
       failures.addAll(failures(inspection, states));
-      inspection.note(states).ifPresent(failures::add);
+      inspection.writeDamageNote(states).ifPresent(failures::add);
       boolean undamaged =
           failures.isEmpty()
               && repository.damage().isEmpty()
@@ -91,13 +92,13 @@ public final class TargetRepair {
             boolean storeTwice =
                 hasCopy
                     || (repository.writesCopies()
-                        && pack.blobs().stream().map(Pack.Blob::id).anyMatch(index::isOfCatalog));
+                        && pack.blobs().stream().map(Pack.Blob::id).anyMatch(index::isCatalogBlob));
             Integrity found = repository.integrity(file);
             boolean needsRewrite =
                 storeTwice != hasCopy
                     || found == Integrity.CORRECTED
-                    || repository.integrity(Repository.copyOf(file)) == Integrity.CORRECTED;
-            if (found.whole() && (needsRewrite || keyWasReplaced)) {
+                    || repository.integrity(Repository.secondCopyName(file)) == Integrity.CORRECTED;
+            if (found.contentAvailable() && (needsRewrite || keyWasReplaced)) {
               pool.submit(reader -> {
                 if (needsRewrite || !reader.hasNewestKey(pack, hasCopy)) {
                   progress.requireSoleWriter();
@@ -123,7 +124,7 @@ public final class TargetRepair {
     if (!lost.isEmpty()) {
       repacking.run(repacking.plan(lost::contains, false), _ -> {});
     }
-    return repacking.deleteWithoutTable(states, lost::contains);
+    return repacking.deletePacksWithoutTable(states, lost::contains);
   }
 
   /// Repairs the index files. A lost one can be deleted, because its packs have been added to a new
@@ -150,9 +151,9 @@ public final class TargetRepair {
             repository.damage().entrySet().stream()
                 .filter(it ->
                     fresh.contains(it.getKey())
-                        ? !it.getValue().whole()
+                        ? !it.getValue().contentAvailable()
                         : damaged && it.getValue() == Integrity.UNREADABLE)
-                .map(it -> ProblemMessages.ofFile(repository, it.getKey()))
+                .map(it -> ProblemMessages.damagedFile(repository, it.getKey()))
                 .limit(ProblemMessages.MAX_LISTED),
             states.stream()
                 .filter(it -> it.damaged() && it.absentParts() > noted.getOrDefault(it.id(), 0L))

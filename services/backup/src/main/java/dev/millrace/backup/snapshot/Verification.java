@@ -25,13 +25,13 @@ import java.util.function.Predicate;
 public final class Verification {
 
   private final Repository repository;
-  private final KnownSnapshots known;
+  private final KnownSnapshots knownSnapshots;
   private final TaskProgress progress;
   private final AtomicLong readBytes = new AtomicLong();
 
-  public Verification(Repository repository, KnownSnapshots known, TaskProgress progress) {
+  public Verification(Repository repository, KnownSnapshots knownSnapshots, TaskProgress progress) {
     this.repository = repository;
-    this.known = known;
+    this.knownSnapshots = knownSnapshots;
     this.progress = progress;
   }
 
@@ -52,8 +52,8 @@ public final class Verification {
   /// Records the damage that a reader has encountered, and its effect on each snapshot. Returns the
   /// first problem, unless an earlier task had already recorded them all. It never fails, so that
   /// it can't hide the reader's own outcome.
-  public Optional<String> afterReading(Path scratch) {
-    if (!repository.metDamage()) {
+  public Optional<String> recordDamageAfterReading(Path scratch) {
+    if (!repository.hasSeenDamage()) {
       return Optional.empty();
     }
     try {
@@ -69,7 +69,7 @@ public final class Verification {
   /// Reads all data if the newest snapshot is known to have lost parts. A restore or a partial
   /// verification finds only some of the damage, and the next snapshot would otherwise rely on the
   /// damaged data that it missed.
-  public void beforeWriting(Path scratch) {
+  public void verifyAllIfNewestDamaged(Path scratch) {
     Set<String> damaged = DamageNote.find(repository).orElse(DamageNote.EMPTY).snapshots().keySet();
     if (!damaged.isEmpty()
         && repository.snapshots().ids().reversed().stream().limit(1).anyMatch(damaged::contains)) {
@@ -93,7 +93,7 @@ public final class Verification {
 
   private BackupReport run(Predicate<Id128> chosen, double share, boolean onlyNew, Path scratch) {
     List<String> ids = repository.snapshots().ids();
-    Optional<String> missing = ProblemMessages.missing(repository, known.expected(), ids);
+    Optional<String> missing = ProblemMessages.missing(repository, knownSnapshots.expected(), ids);
     if (ids.isEmpty() && missing.isEmpty()) {
       throw repository.snapshots().noSnapshotsError();
     }
@@ -107,21 +107,21 @@ public final class Verification {
             });
       }
       readPacks(inspection.index(), chosen, share);
-      List<SnapshotState> states = inspection.mark(ids);
-      known.found(states);
+      List<SnapshotState> states = inspection.markNeeded(ids);
+      knownSnapshots.recordStates(states);
       List<String> failures = new ArrayList<>(missing.stream().toList());
       List<SnapshotState> lacking =
           states.reversed().stream().filter(it -> it.absentParts() > 0).toList();
       if (!onlyNew || !inspection.newDamage().isEmpty()) {
         repository.damage().keySet().stream()
             .limit(ProblemMessages.MAX_LISTED)
-            .forEach(file -> failures.add(ProblemMessages.ofFile(repository, file)));
+            .forEach(file -> failures.add(ProblemMessages.damagedFile(repository, file)));
         lacking.stream()
             .limit(ProblemMessages.MAX_LISTED)
             .forEach(it -> failures.add(ProblemMessages.damaged(repository, it)));
         failures.addAll(DamagedFiles.of(inspection.index(), lacking, progress));
       }
-      inspection.note(states).ifPresent(failures::add);
+      inspection.writeDamageNote(states).ifPresent(failures::add);
       return new BackupReport(
           Optional.empty(),
           Map.of(

@@ -72,7 +72,7 @@ public interface BackupTarget {
 
   /// Sets a callback that runs periodically while a call waits for a busy server. It may throw to
   /// abort the call.
-  default void whileWaiting(Runnable check) {}
+  default void setWaitCallback(Runnable check) {}
 
   /// Checks a new S3 target: it creates the bucket, and rejects one that belongs to this store
   /// itself. Returns warnings.
@@ -88,7 +88,7 @@ public interface BackupTarget {
 
   /// If a file has been replaced or deleted but object lock still preserves an older version,
   /// returns the target as it was at the time of the oldest such version.
-  default Optional<Earlier> whileLocked(String file) {
+  default Optional<Earlier> earlierLockedState(String file) {
     return Optional.empty();
   }
 
@@ -99,14 +99,14 @@ public interface BackupTarget {
   }
 
   /// Returns the error for a location that has no `MARKER` file, and so holds no backup.
-  default MillraceException absent() {
+  default MillraceException noBackupError() {
     return failure(
         ErrorCode.NO_SUCH_FILE,
         "no backup was found: check the address, and that its disk is plugged in and mounted");
   }
 
   /// Returns the error for a target that is full.
-  default MillraceException full() {
+  default MillraceException fullError() {
     return failure(
         ErrorCode.DISK_FULL,
         "it is full, but its earlier snapshots are intact: free space there, or see what 'millrace backup prune --dry-run' would remove");

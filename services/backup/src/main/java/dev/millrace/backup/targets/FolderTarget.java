@@ -118,7 +118,7 @@ final class FolderTarget implements BackupTarget {
   @Override
   public void write(String file, byte[] bytes, int length) {
     if (!file.equals(MARKER) && !isMarked()) {
-      throw absent();
+      throw noBackupError();
     }
     Path partial = root.resolve(PARTIAL).resolve(Text.hex(random.nextLong()));
     Path complete = root.resolve(file);
@@ -193,10 +193,10 @@ final class FolderTarget implements BackupTarget {
 
   private MillraceException failure(IOException cause) {
     if (SystemError.of(cause) == SystemError.NO_SPACE) {
-      return full();
+      return fullError();
     }
     return switch (cause) {
-      case NoSuchFileException _ -> absent();
+      case NoSuchFileException _ -> noBackupError();
       case AccessDeniedException _ ->
           failure(
               ErrorCode.ACCESS_DENIED,

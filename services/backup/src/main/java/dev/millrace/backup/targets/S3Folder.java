@@ -44,7 +44,7 @@ record S3Folder(BackupTarget target, S3Client client, String bucket, String pref
 
   /// The files whose names begin with `start`.
   ObjectListing listing(String start) {
-    return new ObjectListing(this::require, bucket, prefix + start, false);
+    return new ObjectListing(this::requireSuccess, bucket, prefix + start, false);
   }
 
   /// Returns the listing entry of a file's current version. It has no version id.
@@ -55,7 +55,7 @@ record S3Folder(BackupTarget target, S3Client client, String bucket, String pref
   /// Calls `action` with the versions and delete markers of each file whose name begins with
   /// `start`, newest first.
   void forEachHistory(String start, Consumer<List<ListedVersion>> action) {
-    new ObjectListing(this::require, bucket, prefix + start, true)
+    new ObjectListing(this::requireSuccess, bucket, prefix + start, true)
         .<List<ListedVersion>>forEachKey(
             _ -> new ArrayList<>(),
             List::add,
@@ -70,13 +70,13 @@ record S3Folder(BackupTarget target, S3Client client, String bucket, String pref
     return found;
   }
 
-  BufferedResponse ask(Request request) {
+  BufferedResponse response(Request request) {
     return send(() -> client.response(request));
   }
 
   /// Sends a request, and throws if the server refuses it.
-  BufferedResponse require(Request request) {
-    BufferedResponse response = ask(request);
+  BufferedResponse requireSuccess(Request request) {
+    BufferedResponse response = response(request);
     if (response.errorResponse().isPresent()) {
       throw failure(response.errorResponse().get());
     }
@@ -101,7 +101,7 @@ record S3Folder(BackupTarget target, S3Client client, String bucket, String pref
     // house: the servers have no common code for a quota
     if (errorResponse.status() == 507
         || errorResponse.describe().toLowerCase(Locale.ROOT).contains("quota")) {
-      return target.full();
+      return target.fullError();
     }
     if (errorResponse.code().equals("NoSuchBucket")) {
       return target.failure(

@@ -47,7 +47,8 @@ record S3Inventory(S3Folder folder) {
             }
           });
     }
-    folder.require(Request.put(folder.path(FILE), Map.of(), Bytes.copyOf(bytes.toByteArray())));
+    folder.requireSuccess(
+        Request.put(folder.path(FILE), Map.of(), Bytes.copyOf(bytes.toByteArray())));
   }
 
   /// Returns a predicate that selects the state at a given time: the newest matching version of

@@ -50,8 +50,8 @@ record S3Locks(S3Folder folder, Clock clock) {
 
   /// The bucket's object lock configuration.
   ///
-  /// @param known false if the access key isn't allowed to read it
-  private record Setting(boolean known, boolean enabled, Optional<DefaultRetention> period) {}
+  /// @param readable false if the access key isn't allowed to read it
+  private record Setting(boolean readable, boolean enabled, Optional<DefaultRetention> period) {}
 
   /// A version that was replaced or deleted, and is still locked.
   record Replaced(ListedVersion version, long untilMillis) {}
@@ -59,7 +59,8 @@ record S3Locks(S3Folder folder, Clock clock) {
   /// Reads the object lock configuration. Servers without object lock reject the request in various
   /// ways, or respond with a listing.
   private Setting setting() {
-    BufferedResponse response = folder.ask(Request.get(folder.bucket(), Map.of("object-lock", "")));
+    BufferedResponse response =
+        folder.response(Request.get(folder.bucket(), Map.of("object-lock", "")));
     if (response.errorResponse().isPresent()) {
       ErrorResponse errorResponse = response.errorResponse().get();
       if (errorResponse.temporary()) {
@@ -103,7 +104,7 @@ record S3Locks(S3Folder folder, Clock clock) {
   }
 
   private static Optional<String> warning(Setting setting) {
-    if (!setting.known) {
+    if (!setting.readable) {
       return Optional.of(
           "the key isn't allowed to read the bucket's object lock configuration, so locks can't be extended: allow s3:GetBucketObjectLockConfiguration");
     }
@@ -122,17 +123,21 @@ record S3Locks(S3Folder folder, Clock clock) {
         new Retention(
             period.mode(),
             Math.ceilDiv(clock.currentMillis() + periodMillis, stepMillis) * stepMillis);
-    Bytes note = note(wanted.untilMillis());
-    Optional<ListedVersion> lastNote = folder.find(EXPIRY_FILE);
-    boolean sameNote =
-        lastNote.isPresent()
-            && folder.ask(Request.get(folder.path(EXPIRY_FILE), Map.of())).body().equals(note);
-    long doneMillis = sameNote ? lastNote.get().modifiedMillis() : Long.MIN_VALUE;
+    Bytes expiryContent = note(wanted.untilMillis());
+    Optional<ListedVersion> expiryFile = folder.find(EXPIRY_FILE);
+    boolean expiryUnchanged =
+        expiryFile.isPresent()
+            && folder
+                .response(Request.get(folder.path(EXPIRY_FILE), Map.of()))
+                .body()
+                .equals(expiryContent);
+    long extendedBeforeMillis =
+        expiryUnchanged ? expiryFile.get().modifiedMillis() : Long.MIN_VALUE;
     Optional<ListedVersion> oldestExtended =
         FILE_PREFIXES.stream()
             .flatMap(start -> folder.listing(start).entries())
             .filter(it ->
-                it.modifiedMillis() >= doneMillis
+                it.modifiedMillis() >= extendedBeforeMillis
                     && BACKUP_FILE_NAME.matcher(folder.file(it)).matches())
             .gather(
                 Gatherers.mapConcurrent(REQUESTS_AT_ONCE, it -> Map.entry(it, extend(it, wanted))))
@@ -140,7 +145,7 @@ record S3Locks(S3Folder folder, Clock clock) {
             .filter(it -> it.getValue().untilMillis() == wanted.untilMillis())
             .map(Map.Entry::getKey)
             .min(Comparator.comparingLong(ListedVersion::modifiedMillis));
-    folder.require(Request.put(folder.path(EXPIRY_FILE), Map.of(), note));
+    folder.requireSuccess(Request.put(folder.path(EXPIRY_FILE), Map.of(), expiryContent));
     return oldestExtended
         .flatMap(old ->
             folder.find(folder.file(old)).filter(it -> it.modifiedMillis() > old.modifiedMillis()))
@@ -170,7 +175,7 @@ record S3Locks(S3Folder folder, Clock clock) {
             .add("RetainUntilDate", XmlWriter.time(wanted.untilMillis()));
     Optional<ErrorResponse> errorResponse =
         folder
-            .ask(
+            .response(
                 Request.put(
                     folder.path(folder.file(file)),
                     Map.of("retention", ""),
@@ -179,12 +184,12 @@ record S3Locks(S3Folder folder, Clock clock) {
     if (errorResponse.isEmpty()) {
       return wanted;
     }
-    Optional<Retention> present = retention(file);
-    if (present.filter(it -> it.untilMillis() >= wanted.untilMillis()).isPresent()) {
-      return present.get();
+    Optional<Retention> existing = retention(file);
+    if (existing.filter(it -> it.untilMillis() >= wanted.untilMillis()).isPresent()) {
+      return existing.get();
     }
-    if (present.filter(it -> it.mode() != wanted.mode()).isPresent()) {
-      return extend(file, new Retention(present.get().mode(), wanted.untilMillis()));
+    if (existing.filter(it -> it.mode() != wanted.mode()).isPresent()) {
+      return extend(file, new Retention(existing.get().mode(), wanted.untilMillis()));
     }
     throw denied(errorResponse.get(), "s3:PutObjectRetention");
   }
@@ -193,7 +198,7 @@ record S3Locks(S3Folder folder, Clock clock) {
   /// first.
   ///
   /// @param state selects the version that counts as current
-  List<Replaced> replaced(String file, Predicate<ListedVersion> state) {
+  List<Replaced> lockedReplacedVersions(String file, Predicate<ListedVersion> state) {
     if (!setting().enabled) {
       return List.of();
     }
@@ -209,8 +214,8 @@ record S3Locks(S3Folder folder, Clock clock) {
 
   private Optional<Retention> retention(ListedVersion version) {
     BufferedResponse response =
-        folder.ask(Request.of("GET", folder.bucket(), version, Map.of("retention", "")));
-    if (response.refused(ErrorResponse::meansNotConfigured)) {
+        folder.response(Request.of("GET", folder.bucket(), version, Map.of("retention", "")));
+    if (response.failedWith(ErrorResponse::meansNotConfigured)) {
       return Optional.empty();
     }
     if (response.errorResponse().isPresent()) {
@@ -219,7 +224,7 @@ record S3Locks(S3Folder folder, Clock clock) {
     return response.read("Retention", LockXml::retention);
   }
 
-  private MillraceException denied(ErrorResponse errorResponse, String right) {
+  private MillraceException denied(ErrorResponse errorResponse, String permission) {
     return errorResponse.denied()
         ? folder
             .target()
@@ -227,7 +232,7 @@ record S3Locks(S3Folder folder, Clock clock) {
                 ErrorCode.ACCESS_DENIED,
                 errorResponse.describe()
                     + ": the bucket has object lock, so grant the key "
-                    + right)
+                    + permission)
         : folder.failure(errorResponse);
   }
 }

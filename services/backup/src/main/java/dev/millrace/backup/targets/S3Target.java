@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 final class S3Target implements BackupTarget {
 
   private static final Pattern RANGE = Pattern.compile("bytes (\\d{1,18})-\\d+/(\\d{1,18})");
-  private static final long PRESENT = Long.MAX_VALUE;
+  private static final long CURRENT_STATE = Long.MAX_VALUE;
 
   private final S3Address address;
   private final S3Folder folder;
@@ -82,7 +82,7 @@ final class S3Target implements BackupTarget {
     if (!asOf.matches("(-?\\d{1,18})?")) {
       throw failure(ErrorCode.INVALID_ARGUMENT, S3Address.AS_OF + " is not a time: remove it");
     }
-    this.asOfMillis = asOf.isEmpty() ? PRESENT : Long.parseLong(asOf);
+    this.asOfMillis = asOf.isEmpty() ? CURRENT_STATE : Long.parseLong(asOf);
   }
 
   /// Creates a view that shows exactly this version of its file, and the other files as of that
@@ -103,7 +103,7 @@ final class S3Target implements BackupTarget {
   /// newest version that passes it.
   private synchronized Predicate<ListedVersion> versionFilter() {
     if (state == null) {
-      state = asOfMillis == PRESENT ? _ -> true : new S3Inventory(folder).asOf(asOfMillis);
+      state = asOfMillis == CURRENT_STATE ? _ -> true : new S3Inventory(folder).asOf(asOfMillis);
     }
     return state;
   }
@@ -114,25 +114,25 @@ final class S3Target implements BackupTarget {
   }
 
   @Override
-  public void whileWaiting(Runnable cancellationCheck) {
+  public void setWaitCallback(Runnable cancellationCheck) {
     this.cancellationCheck = cancellationCheck;
   }
 
   @Override
   public void create() {
-    requirePresent();
+    requireWritable();
     var first =
         Request.get(
             folder.bucket(), Map.of("list-type", "2", "max-keys", "1", "prefix", folder.prefix()));
-    if (folder.ask(first).refused(it -> it.status() == 404)) {
-      folder.require(folder.client().newBucket(folder.bucket()));
+    if (folder.response(first).failedWith(it -> it.status() == 404)) {
+      folder.requireSuccess(folder.client().newBucket(folder.bucket()));
     }
   }
 
   @Override
   public void list(String name, ObjLongConsumer<String> files) {
     Consumer<ListedVersion> listed = it -> files.accept(folder.file(it), it.sizeBytes());
-    if (asOfMillis == PRESENT) {
+    if (asOfMillis == CURRENT_STATE) {
       folder.listing(name + "/").entries().forEach(listed);
     } else {
       folder.forEachHistory(name + "/", history -> current(history).ifPresent(listed));
@@ -151,7 +151,7 @@ final class S3Target implements BackupTarget {
     }
     try {
       Optional<Request> whole =
-          asOfMillis == PRESENT
+          asOfMillis == CURRENT_STATE
               ? Optional.of(Request.get(folder.path(file), Map.of()))
               : current(folder.history(file))
                   .map(it -> Request.of("GET", folder.bucket(), it, Map.of()));
@@ -192,8 +192,8 @@ final class S3Target implements BackupTarget {
     try (InputStream body = reply.body()) {
       Matcher range = RANGE.matcher(reply.header("content-range"));
       String whole = reply.header("content-length");
-      boolean part = range.matches();
-      if (part
+      boolean isPartial = range.matches();
+      if (isPartial
           ? Long.parseLong(range.group(1)) != offset
           : !reply.header("content-range").isEmpty()
               || reply.header("etag").isEmpty()
@@ -202,8 +202,9 @@ final class S3Target implements BackupTarget {
             ErrorCode.BAD_INPUT,
             "its response is not the part of a file that was asked for: check the URL, and any proxy in front of the server");
       }
-      int expected = Math.clamp(Long.parseLong(part ? range.group(2) : whole) - offset, 0, length);
-      if (expected > 0 && !part) {
+      int expected =
+          Math.clamp(Long.parseLong(isPartial ? range.group(2) : whole) - offset, 0, length);
+      if (expected > 0 && !isPartial) {
         body.skipNBytes(offset);
       }
       if (body.readNBytes(into, 0, expected) < expected) {
@@ -215,23 +216,23 @@ final class S3Target implements BackupTarget {
 
   @Override
   public void write(String file, byte[] bytes, int length) {
-    requirePresent();
-    folder.require(Request.put(folder.path(file), Map.of(), Bytes.copyOf(bytes, 0, length)));
+    requireWritable();
+    folder.requireSuccess(Request.put(folder.path(file), Map.of(), Bytes.copyOf(bytes, 0, length)));
     unreadable.remove(file);
   }
 
   @Override
   public void delete(String file) {
-    requirePresent();
-    BufferedResponse response = folder.ask(Request.of("DELETE", folder.path(file), Map.of()));
-    if (response.refused(it -> !it.code().equals("NoSuchKey"))) {
+    requireWritable();
+    BufferedResponse response = folder.response(Request.of("DELETE", folder.path(file), Map.of()));
+    if (response.failedWith(it -> !it.code().equals("NoSuchKey"))) {
       throw folder.failure(response.errorResponse().orElseThrow());
     }
     unreadable.remove(file);
   }
 
-  private void requirePresent() {
-    if (asOfMillis != PRESENT) {
+  private void requireWritable() {
+    if (asOfMillis != CURRENT_STATE) {
       throw failure(ErrorCode.INVALID_ARGUMENT, "an earlier state is read-only: omit --as-of");
     }
   }
@@ -248,15 +249,15 @@ final class S3Target implements BackupTarget {
     if (bucket.isPresent()) {
       String probe = "millrace-probe-" + Text.hex(new SecureRandom().generateSeed(16));
       write(probe, new byte[0], 0);
-      boolean own =
+      boolean isThisStore =
           has(store, ObjectRef.current(bucket.get(), new ObjectKey(folder.prefix() + probe)));
       delete(probe);
-      if (own) {
+      if (isThisStore) {
         folder
             .history(probe)
-            .forEach(it -> folder.ask(Request.of("DELETE", folder.bucket(), it, Map.of())));
+            .forEach(it -> folder.response(Request.of("DELETE", folder.bucket(), it, Map.of())));
         if (!existedBefore) {
-          folder.ask(Request.of("DELETE", folder.bucket(), Map.of()));
+          folder.response(Request.of("DELETE", folder.bucket(), Map.of()));
         }
         throw failure(
             ErrorCode.INVALID_ARGUMENT,
@@ -281,13 +282,13 @@ final class S3Target implements BackupTarget {
 
   @Override
   public Optional<String> renewLocks() {
-    requirePresent();
+    requireWritable();
     return locks.renew(cancellationCheck);
   }
 
   @Override
-  public Optional<Earlier> whileLocked(String file) {
-    List<S3Locks.Replaced> locked = locks.replaced(file, versionFilter());
+  public Optional<Earlier> earlierLockedState(String file) {
+    List<S3Locks.Replaced> locked = locks.lockedReplacedVersions(file, versionFilter());
     return locked.stream()
         .map(S3Locks.Replaced::untilMillis)
         .max(Long::compare)
@@ -298,7 +299,7 @@ final class S3Target implements BackupTarget {
   /// the backup, so the message suggests an `--as-of` time. That time is the end of the newest
   /// backup run, because extending the object locks changes timestamps until then.
   @Override
-  public MillraceException absent() {
+  public MillraceException noBackupError() {
     var newest = new TreeMap<String, Long>();
     try {
       folder.forEachHistory(
@@ -316,7 +317,7 @@ final class S3Target implements BackupTarget {
         ErrorCode.NO_SUCH_FILE,
         newest.isEmpty()
             ? "no backup was found: check the address"
-            : (asOfMillis == PRESENT
+            : (asOfMillis == CURRENT_STATE
                     ? "its files were deleted"
                     : "no backup was there at that time")
                 + ", but the bucket has versions of one: read it with --recovery-key-stdin --as-of "

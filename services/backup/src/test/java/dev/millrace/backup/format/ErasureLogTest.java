@@ -39,7 +39,7 @@ final class ErasureLogTest {
   }
 
   private boolean holds() {
-    return !ErasureLog.inForce(repository).orElseThrow().isEmpty();
+    return !ErasureLog.effectiveErasures(repository).orElseThrow().isEmpty();
   }
 
   @Test

@@ -45,7 +45,9 @@ final class PackFuzzTest extends FuzzTarget {
     target.write(BackupTarget.MARKER, new byte[1], 1);
     target.write(Pack.file(PACK.id()), file, file.length);
     var reader = new PackReader(new Repository(target, key, List.of()));
-    reader.table(PACK.id(), file.length).ifPresent(table -> assertThat(table).isEqualTo(PACK));
+    reader
+        .readTableOfContents(PACK.id(), file.length)
+        .ifPresent(table -> assertThat(table).isEqualTo(PACK));
     return reader
         .read(
             new BlobIndex.Selection(PACK.id(), PACK.fileBytes(), PACK.blobs()),

@@ -109,7 +109,7 @@ final class S3TargetTest {
   @Test
   void waitingEndsWhenTheTaskIsStopped() {
     server.faults.addAll(Collections.nCopies(9, Answer.error(503, "SlowDown")));
-    target.whileWaiting(() -> {
+    target.setWaitCallback(() -> {
       throw new MillraceException(ErrorCode.CANCELLED, "stopped");
     });
     assertThatThrownBy(() -> write(PACK, "whole")).hasMessage("stopped");
@@ -244,7 +244,7 @@ final class S3TargetTest {
     var _ = target.renewLocks();
     Map<String, String> state = contents(target);
     server.deleteAll();
-    String advised = String.valueOf(target.absent().getMessage()).replaceFirst(".* ", "");
+    String advised = String.valueOf(target.noBackupError().getMessage()).replaceFirst(".* ", "");
     assertThat(contents(server.asOf(Instant.parse(advised).toEpochMilli()))).isEqualTo(state);
   }
 
@@ -261,7 +261,8 @@ final class S3TargetTest {
     pass(Duration.ofDays(8));
     var _ = renewals();
     for (BackupTarget state : List.of(target, earlier)) {
-      assertThat(state.whileLocked(ERASED).map(it -> read(it.target(), ERASED))).hasValue("first");
+      assertThat(state.earlierLockedState(ERASED).map(it -> read(it.target(), ERASED)))
+          .hasValue("first");
     }
   }
 

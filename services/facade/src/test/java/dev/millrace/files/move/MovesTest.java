@@ -353,8 +353,8 @@ final class MovesTest {
     put("bed/next", "next patient");
 
     Moves other = store.gateway().moves();
-    assertThat(other.stalled()).as("a request may still be at work").isEmpty();
-    other.stalled().values().forEach(Runnable::run);
+    assertThat(other.stalledMoveActions()).as("a request may still be at work").isEmpty();
+    other.stalledMoveActions().values().forEach(Runnable::run);
     assertThat(versions("bed/"))
         .map(it -> it.key().value())
         .as("after %d commands", commands)
@@ -363,7 +363,7 @@ final class MovesTest {
     assertThat(places("doctor")).containsExactly("lab/adams/");
     assertThat(records.any(MoveOrder.KIND, "")).isFalse();
     store.clock.advanceMillis(MemoryStore.DAY);
-    assertThat(other.stalled()).isEmpty();
+    assertThat(other.stalledMoveActions()).isEmpty();
     assertThat(records.any(MoveState.KIND, "")).isFalse();
     return true;
   }
@@ -504,7 +504,7 @@ final class MovesTest {
 
   private List<String> keys() {
     return new UncheckedVersionLookup(store.catalog)
-        .current(name(""))
+        .currentVersions(name(""))
         .map(it -> it.key().value())
         .toList();
   }

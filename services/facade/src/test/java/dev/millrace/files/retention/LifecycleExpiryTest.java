@@ -89,9 +89,9 @@ final class LifecycleExpiryTest {
     store.put(LAB, "kept", "x");
     rule(LAB, List.of(), Optional.empty());
     Duration period = Duration.ofDays(7);
-    assertThat(ExpiryForecast.of(store.catalog, store.clock, store.ids, period)).isEmpty();
+    assertThat(ExpiryForecast.describeDue(store.catalog, store.clock, store.ids, period)).isEmpty();
     store.clock.advanceMillis(3 * DAY);
-    assertThat(ExpiryForecast.of(store.catalog, store.clock, store.ids, period))
+    assertThat(ExpiryForecast.describeDue(store.catalog, store.clock, store.ids, period))
         .containsExactly("bucket 'lab': its lifecycle rules delete 1 of its versions");
     assertThat(left(LAB)).containsExactly("kept", "tmp/a");
     stepAfter(0);

@@ -38,7 +38,7 @@ final class AuditChainTest {
   @BeforeEach
   void writeOneEntryEachDay() {
     for (int day = 1; day <= BLOCKS; day++) {
-      records.change(audit.entry(Caller.HOME, "download", "lab/" + day));
+      records.change(audit.entryAsChange(Caller.HOME, "download", "lab/" + day));
       store.clock.advanceMillis(Duration.ofDays(1).toMillis());
     }
     assertThat(verify().entries()).isEqualTo(BLOCKS);
@@ -103,7 +103,7 @@ final class AuditChainTest {
         AuditChain.ENDS.put("", new AuditChain.Ends(0, BLOCKS - 1, block(BLOCKS).previous(), 0)));
     assertThat(verify().intact()).isTrue();
     assertThat(verify(head).problems()).singleElement().asString().contains("cut off");
-    records.change(audit.entry(Caller.HOME, "download", "lab/other"));
+    records.change(audit.entryAsChange(Caller.HOME, "download", "lab/other"));
     assertThat(verify(head).problems()).singleElement().asString().contains("rewritten");
   }
 
@@ -117,7 +117,8 @@ final class AuditChainTest {
                 .entries())
         .isEqualTo(50);
     store.clock.advanceMillis(Duration.ofDays(3).toMillis());
-    assertThat(new AuditExpiry(records, audit, store.clock).step().entries()).isEqualTo(3);
+    assertThat(new AuditExpiry(records, audit, store.clock).applyRetentionRule().entries())
+        .isEqualTo(3);
     assertThat(entries(Optional.of("lab"))).hasSize(7);
     assertThat(verify().intact()).isTrue();
   }
@@ -128,7 +129,7 @@ final class AuditChainTest {
       IntStream.range(0, 100)
           .forEach(i ->
               threads.execute(() -> {
-                records.change(audit.entry(Caller.HOME, "put", "race/" + i));
+                records.change(audit.entryAsChange(Caller.HOME, "put", "race/" + i));
                 var _ = new AuditChain(records).tryToExtend();
               }));
     }
@@ -138,7 +139,8 @@ final class AuditChainTest {
 
   @Test
   void aFloodOfRefusalsIsOnlyCounted() {
-    IntStream.range(0, 1500).forEach(i -> audit.refused(Caller.anonymous(""), "read", "ward/" + i));
+    IntStream.range(0, 1500)
+        .forEach(i -> audit.recordDenial(Caller.anonymous(""), "read", "ward/" + i));
     assertThat(entries(Optional.of("ward"))).hasSize(1000);
     assertThat(
             entries(Optional.empty()).stream()

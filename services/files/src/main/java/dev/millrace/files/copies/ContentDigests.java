@@ -23,7 +23,7 @@ public final class ContentDigests {
   }
 
   /// Returns the digest of all bytes. They are read only when the ETag is not their MD5.
-  public static String ofWhole(ContentStore content, StoredVersion version) {
+  public static String ofAllBytes(ContentStore content, StoredVersion version) {
     return ContentTag.of(version).opaque()
         ? md5(content.open(version.stored()), 0, version.sizeBytes())
         : version.etag();

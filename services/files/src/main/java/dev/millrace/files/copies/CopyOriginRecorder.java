@@ -47,7 +47,7 @@ public record CopyOriginRecorder(Catalog catalog, ContentStore content, Guard ri
     }
     Optional<StoredVersion> stored = table.stored().flatMap(ref -> read(caller, ref));
     var records = new Records(catalog);
-    if (records.inForce(FeatureFormat.RELEASE_05)
+    if (records.isFormatEnabled(FeatureFormat.RELEASE_05)
         && CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_JOB, job.id() + "/")
             .allMatch(it -> SourceRecords.table(it).isEmpty())) {
       records.change(

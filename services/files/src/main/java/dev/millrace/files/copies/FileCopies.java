@@ -81,13 +81,16 @@ public final class FileCopies {
     List<Member> members = status.members();
     long copies =
         nodesPerVolume.stream()
-            .mapToLong(part ->
-                members.stream().filter(m -> isAvailable(m) && part.contains(m.id())).count())
+            .mapToLong(volumeNodes ->
+                members.stream()
+                    .filter(m -> isAvailable(m) && volumeNodes.contains(m.id()))
+                    .count())
             .min()
             .orElseThrow();
     List<Holder> holders =
         members.stream()
-            .filter(member -> nodesPerVolume.stream().anyMatch(part -> part.contains(member.id())))
+            .filter(member ->
+                nodesPerVolume.stream().anyMatch(volumeNodes -> volumeNodes.contains(member.id())))
             .map(member ->
                 new Holder(
                     member.labels().getOrDefault("machine", member.id().brief()),
@@ -97,15 +100,15 @@ public final class FileCopies {
     Optional<Copies> stripes =
         volumes.stream()
             .filter(Volume::striped)
-            .map(row ->
+            .map(volume ->
                 new Copies(
                     (int)
                         members.stream()
-                            .filter(m -> isAvailable(m) && row.members().contains(m.id()))
+                            .filter(m -> isAvailable(m) && volume.members().contains(m.id()))
                             .count(),
-                    row.policy().members(),
+                    volume.policy().members(),
                     holders,
-                    row.policy().needed()))
+                    volume.policy().needed()))
             .min(Comparator.comparingInt(it -> it.copies() - it.needed()));
     if (stripes.isPresent() && stripes.get().copies() - stripes.get().needed() < copies) {
       return stripes.get();

@@ -38,8 +38,8 @@ final class CopyingMove {
   /// @param updateDependentRecords updates the records that refer to the copied files, such as
   ///   links
   void run(List<SourceKey> keys, Consumer<List<MovedKey>> updateDependentRecords) {
-    List<SourceKey> live = keys.stream().filter(SourceKey::live).toList();
-    QuotaCheck.requireRoom(
+    List<SourceKey> live = keys.stream().filter(SourceKey::isNotDeleted).toList();
+    QuotaCheck.requireWithinQuota(
         catalog,
         keys.getFirst().to().bucket(),
         () ->

@@ -31,7 +31,7 @@ record DerivedMoves(MoveParts parts) {
               .withoutChangedFiles(new UncheckedVersionLookup(parts.catalog()));
       expandedCount = all.size();
       Iterator<Renamed> results =
-          parts.participants().stream().flatMap(it -> it.derived(added)).iterator();
+          parts.participants().stream().flatMap(it -> it.derivedRenames(added)).iterator();
       while (bytes < MAX_TOTAL_NAME_BYTES && results.hasNext()) {
         Renamed result = results.next();
         if (all.stream().noneMatch(it -> MovePrecheck.overlap(it, result))
@@ -66,7 +66,7 @@ record DerivedMoves(MoveParts parts) {
   /// those moves.
   void predict(Move move, Set<Effect> effects) {
     parts.participants().stream()
-        .flatMap(it -> it.consequences(move))
+        .flatMap(it -> it.triggeredMoves(move))
         .map(this::addTo)
         .forEach(triggeredMove -> {
           parts.participants().stream()

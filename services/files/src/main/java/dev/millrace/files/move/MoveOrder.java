@@ -31,7 +31,7 @@ record MoveOrder(
     Optional<Long> cutoff) {
   static final Kind<MoveOrder> KIND = new Kind<>("move", MoveOrder.class, Kind.Access.NONE);
 
-  Move by(Caller caller) {
+  Move asMoveBy(Caller caller) {
     return new Move(
         caller, renames, leaveRights, onConflict.equals(Optional.of(OnConflict.SKIP)), cutoff);
   }

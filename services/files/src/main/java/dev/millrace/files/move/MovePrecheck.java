@@ -126,15 +126,18 @@ final class MovePrecheck {
   void add(Renamed rename, boolean requestedByUser) {
     Bucket source = catalog.query(new CatalogQuery.GetBucket(rename.from().bucket()));
     Bucket target = catalog.query(new CatalogQuery.GetBucket(rename.to().bucket()));
-    boolean taken = versions.current(rename.to()).findAny().isPresent();
-    anyDestinationHasFiles |= taken;
+    boolean destinationHasFiles = versions.currentVersions(rename.to()).findAny().isPresent();
+    anyDestinationHasFiles |= destinationHasFiles;
     boolean vacant = versions.isVacant(rename.to());
     if (!vacant
         && rename.to().folder()
-        && versions.current(rename.to()).allMatch(Listed::folderMarker)) {
+        && versions.currentVersions(rename.to()).allMatch(Listed::folderMarker)) {
       foldersWithOnlyDeletedFiles.add(rename.to());
     }
-    if (requestedByUser && taken && rename.to().folder() && firstMergedFolder.isEmpty()) {
+    if (requestedByUser
+        && destinationHasFiles
+        && rename.to().folder()
+        && firstMergedFolder.isEmpty()) {
       firstMergedFolder = Optional.of(rename.to());
     }
     Iterator<List<SourceKey>> pages =
@@ -154,7 +157,7 @@ final class MovePrecheck {
         check(key, source, target);
         use = use.plus(count(key, requestedByUser));
       }
-      if (taken) {
+      if (destinationHasFiles) {
         findConflicts(keys);
       }
       if (!vacant) {
@@ -179,7 +182,7 @@ final class MovePrecheck {
       throw ObjectChecks.historyTooLong(key.from());
     }
     if (target.settings().versioning() == BucketSettings.Versioning.OFF
-        && (key.history().size() > 1 || !key.live())) {
+        && (key.history().size() > 1 || !key.isNotDeleted())) {
       throw ObjectChecks.historyRefused(key.from(), target.name());
     }
     if (source.settings().objectLock()) {
@@ -215,7 +218,7 @@ final class MovePrecheck {
   private void findJoins(List<SourceKey> keys) {
     for (KeyScope name :
         SourceKey.mergedHistoryNames(
-            versions, keys.stream().filter(it -> withHistories || it.live()).toList())) {
+            versions, keys.stream().filter(it -> withHistories || it.isNotDeleted()).toList())) {
       if (++joinCount <= MAX_LISTED_JOINS) {
         joins.add(name);
       }

@@ -19,11 +19,11 @@ record MoveState(
     Optional<Long> endedMillis) {
   static final Kind<MoveState> KIND = new Kind<>("move-state", MoveState.class, Kind.Access.NONE);
 
-  boolean begun() {
+  boolean hasStarted() {
     return next > 0 || after.isPresent();
   }
 
-  MoveState at(int rename, Optional<String> key) {
+  MoveState withPosition(int rename, Optional<String> key) {
     return new MoveState(account, rename, key, progress, endedMillis);
   }
 
@@ -37,11 +37,12 @@ record MoveState(
   /// @param renames the number of renames in the move
   MoveState stopped(int renames, String why) {
     long rest = Math.max(0, progress.totalFiles() - progress.files() - progress.leftFiles());
-    return with(0, rest, Optional.of(why), endedMillis).at(renames, Optional.empty());
+    return with(0, rest, Optional.of(why), endedMillis).withPosition(renames, Optional.empty());
   }
 
   MoveState ended(long nowMillis) {
-    return with(0, 0, progress.problem(), Optional.of(nowMillis)).at(next, Optional.empty());
+    return with(0, 0, progress.problem(), Optional.of(nowMillis))
+        .withPosition(next, Optional.empty());
   }
 
   private MoveState with(long moved, long left, Optional<String> problem, Optional<Long> end) {

@@ -65,7 +65,7 @@ final class MoveStep {
   boolean run() {
     MoveState state = row.value();
     Optional<Caller> caller = parts.callers().apply(order.account());
-    Move move = order.by(caller.orElseGet(() -> Caller.anonymous("")).from(order.address()));
+    Move move = order.asMoveBy(caller.orElseGet(() -> Caller.anonymous("")).from(order.address()));
     try {
       if (state.next() >= order.renames().size()) {
         MoveState last = state;
@@ -83,7 +83,7 @@ final class MoveStep {
       }
       return true;
     } catch (MillraceException e) {
-      if (e.code() != ErrorCode.PRECONDITION_FAILED || !isOutdated()) {
+      if (e.code() != ErrorCode.PRECONDITION_FAILED || !stateHasChanged()) {
         throw e;
       }
       return false;
@@ -104,7 +104,7 @@ final class MoveStep {
     }
   }
 
-  private boolean isOutdated() {
+  private boolean stateHasChanged() {
     return !records.get(MoveState.KIND, row.key()).equals(Optional.of(row));
   }
 
@@ -116,7 +116,7 @@ final class MoveStep {
   /// found.
   private void advance(Move move) {
     Optional<String> refused =
-        row.value().begun()
+        row.value().hasStarted()
             ? Optional.empty()
             : runHook(() -> parts.participants().forEach(it -> it.begin(move)));
     if (refused.isPresent()) {
@@ -133,7 +133,7 @@ final class MoveStep {
         boolean changed =
             e.code() == ErrorCode.INPUT_CHANGED || e.code() == ErrorCode.PRECONDITION_FAILED;
         if (e.code().kind() != ErrorCode.Kind.USER
-            || (e.code() == ErrorCode.PRECONDITION_FAILED && isOutdated())) {
+            || (e.code() == ErrorCode.PRECONDITION_FAILED && stateHasChanged())) {
           throw e;
         }
         String why = String.valueOf(e.getMessage());
@@ -176,9 +176,9 @@ final class MoveStep {
             return;
           }
           keys.add(key);
-          next = next.at(next.next(), Optional.of(key.newest().key().value()));
+          next = next.withPosition(next.next(), Optional.of(key.newest().key().value()));
         }
-        next = next.at(next.next() + 1, Optional.empty());
+        next = next.withPosition(next.next() + 1, Optional.empty());
       }
     }
 
@@ -200,7 +200,7 @@ final class MoveStep {
               : Collections.nCopies(keys.size(), Optional.empty());
       Map<SourceKey, Optional<Listed>> moving = new LinkedHashMap<>();
       Set<SourceKey> changed = SourceKey.changedSincePreview(versions, move, keys);
-      MoveState after = next.plus(0, 0, skipped(changed));
+      MoveState after = next.plus(0, 0, skippedFilesMessage(changed));
       for (int i = 0; i < keys.size(); i++) {
         SourceKey key = keys.get(i);
         int files = countsTowardsProgress(key) ? 1 : 0;
@@ -229,7 +229,7 @@ final class MoveStep {
       RecordChange state = MoveState.KIND.replace(row, after);
       if (moving.isEmpty()) {
         records.change(state);
-      } else if (records.inForce(FeatureFormat.MOVES)) {
+      } else if (records.isFormatEnabled(FeatureFormat.MOVES)) {
         moveWithHistories(moving, state);
       } else if (mayConflict) {
         new CopyingMove(parts, move)
@@ -239,7 +239,7 @@ final class MoveStep {
       }
     }
 
-    private static Optional<String> skipped(Set<SourceKey> changed) {
+    private static Optional<String> skippedFilesMessage(Set<SourceKey> changed) {
       if (changed.isEmpty()) {
         return Optional.empty();
       }
@@ -265,7 +265,7 @@ final class MoveStep {
 
     /// Deletes the marker of a folder that becomes the root of a bucket, which needs no marker.
     private void deleteFolderMarker(SourceKey key) {
-      if (key.live() && key.newest().folderMarker()) {
+      if (key.isNotDeleted() && key.newest().folderMarker()) {
         var _ =
             parts
                 .catalog()
@@ -276,20 +276,20 @@ final class MoveStep {
     }
 
     private void moveWithHistories(Map<SourceKey, Optional<Listed>> moving, RecordChange state) {
-      List<KeyMove> wholes = new ArrayList<>();
+      List<KeyMove> keyMoves = new ArrayList<>();
       List<MovedKey> moved = new ArrayList<>();
       moving.forEach((key, occupant) -> {
         KeyScope to = key.to();
-        wholes.add(
+        keyMoves.add(
             new KeyMove.Whole(
                 key.newest().key(),
                 new ObjectKey(to.path()),
                 key.newest().version(),
                 occupant.map(it -> new KeyMove.Replaced(it.version(), newId()))));
-        moved.add(new MovedKey(key.from(), to, key.live(), Map.of()));
+        moved.add(new MovedKey(key.from(), to, key.isNotDeleted(), Map.of()));
       });
       BucketName target = moved.getFirst().to().bucket();
-      var command = new ObjectCommand.Move(moved.getFirst().from().bucket(), target, wholes);
+      var command = new ObjectCommand.Move(moved.getFirst().from().bucket(), target, keyMoves);
       Caller caller = move.caller();
       FeedOrigin.NONE
           .by(caller.name(), caller.address())
@@ -302,7 +302,7 @@ final class MoveStep {
 
     private List<RecordChange> changes(List<MovedKey> moved, RecordChange state) {
       List<RecordChange> changes = new ArrayList<>(List.of(state));
-      parts.participants().forEach(it -> changes.addAll(it.follow(move, moved)));
+      parts.participants().forEach(it -> changes.addAll(it.changesForBatch(move, moved)));
       return changes;
     }
 

@@ -80,7 +80,7 @@ public final class Moves {
   }
 
   /// Returns the renames of the moves that are under way.
-  public static List<Renamed> pending(Records records) {
+  public static List<Renamed> pendingRenames(Records records) {
     return records.stream(MoveOrder.KIND, "")
         .flatMap(row -> row.value().renames().stream())
         .toList();
@@ -192,7 +192,7 @@ public final class Moves {
             move,
             parts.catalog(),
             parts.clock().earliestMillis(),
-            records.inForce(FeatureFormat.MOVES));
+            records.isFormatEnabled(FeatureFormat.MOVES));
     request.renames().forEach(rename -> precheck.add(rename, true));
     move.renames().stream()
         .skip(request.renames().size())
@@ -204,7 +204,7 @@ public final class Moves {
   private List<Effect> effects(Move move) {
     List<Effect> effects = new ArrayList<>();
     parts.participants().forEach(it -> effects.addAll(it.plan(move)));
-    if (!records.inForce(FeatureFormat.MOVES)) {
+    if (!records.isFormatEnabled(FeatureFormat.MOVES)) {
       effects.add(
           new Effect(
               "history",
@@ -217,7 +217,7 @@ public final class Moves {
   private Progress begin(Caller caller, Request request) {
     MovePrecheck.checkNames(request.renames());
     requireNoErasure();
-    Optional<Progress> earlier = awaitOthers(caller, request.renames());
+    Optional<Progress> earlier = advanceOverlappingMoves(caller, request.renames());
     if (earlier.isPresent()) {
       return earlier.get();
     }
@@ -254,7 +254,7 @@ public final class Moves {
   /// finish them. Fails with `BUSY` if one still isn't finished.
   ///
   /// @return the progress of the caller's own move, if it already covers these renames
-  private Optional<Progress> awaitOthers(Caller caller, List<Renamed> renames) {
+  private Optional<Progress> advanceOverlappingMoves(Caller caller, List<Renamed> renames) {
     for (Row<MoveOrder> row : records.all(MoveOrder.KIND, "")) {
       MoveOrder order = row.value();
       if (order.account().equals(caller.id()) && order.renames().containsAll(renames)) {
@@ -275,7 +275,7 @@ public final class Moves {
 
   private Progress advance(Caller caller, String id) {
     if (!caller.administrator() && !state(id).value().account().equals(caller.id())) {
-      throw unknown();
+      throw noSuchMoveError();
     }
     return advanceBriefly(id);
   }
@@ -308,10 +308,10 @@ public final class Moves {
   }
 
   private Row<MoveState> state(String id) {
-    return records.get(MoveState.KIND, id).orElseThrow(Moves::unknown);
+    return records.get(MoveState.KIND, id).orElseThrow(Moves::noSuchMoveError);
   }
 
-  private static MillraceException unknown() {
+  private static MillraceException noSuchMoveError() {
     return new MillraceException(
         ErrorCode.NO_SUCH_RECORD,
         "move: no such move, or it ended long ago: check where its files are now");
@@ -320,7 +320,7 @@ public final class Moves {
   /// Returns the work for the background task [Duty#MOVES]: one action for each move that has made
   /// no progress since the last call. An action stops as soon as a request takes over its move.
   /// This method also deletes the state of moves that finished more than `KEEP_FINISHED_STATE` ago.
-  public Map<String, Runnable> stalled() {
+  public Map<String, Runnable> stalledMoveActions() {
     Set<Row<MoveState>> before = previousStates;
     previousStates = Set.copyOf(records.all(MoveState.KIND, ""));
     if (previousStates.stream().allMatch(state -> state.value().endedMillis().isPresent())) {

@@ -84,7 +84,9 @@ record SourceKey(Renamed rename, List<Listed> history) {
         .gather(
             Gatherers.mapConcurrent(
                 CONCURRENT_LOOKUPS,
-                key -> Optional.of(key).filter(it -> move.changed(versions, it.from(), it.to()))))
+                key ->
+                    Optional.of(key)
+                        .filter(it -> move.changedSincePreview(versions, it.from(), it.to()))))
         .flatMap(Optional::stream)
         .collect(Collectors.toSet());
   }
@@ -97,8 +99,12 @@ record SourceKey(Renamed rename, List<Listed> history) {
 
   private Optional<Listed> occupant(UncheckedVersionLookup versions) {
     KeyScope to = to();
-    return live()
-        ? versions.current(to).limit(1).filter(it -> it.key().value().equals(to.path())).findFirst()
+    return isNotDeleted()
+        ? versions
+            .currentVersions(to)
+            .limit(1)
+            .filter(it -> it.key().value().equals(to.path()))
+            .findFirst()
         : Optional.empty();
   }
 
@@ -106,14 +112,14 @@ record SourceKey(Renamed rename, List<Listed> history) {
     return history.getFirst();
   }
 
-  boolean live() {
+  boolean isNotDeleted() {
     return !newest().deleteMarker();
   }
 
   /// Returns whether a user would see this key as a file, as opposed to a folder marker or a
   /// deleted file.
   boolean isFile() {
-    return live() && !newest().folderMarker();
+    return isNotDeleted() && !newest().folderMarker();
   }
 
   /// Whether moving the key would replace `occupant`, the current file at the new name. It isn't a

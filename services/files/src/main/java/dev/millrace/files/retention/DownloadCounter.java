@@ -43,12 +43,12 @@ public final class DownloadCounter {
     this.period = period;
   }
 
-  Duration period() {
+  Duration retentionPerDownload() {
     return period;
   }
 
   /// Counts one download, durably. A failure is logged, and does not stop the download.
-  public void count(ObjectInfo version) {
+  public void countDownload(ObjectInfo version) {
     try {
       if (countsDownloads(version.bucket())) {
         String key = RetentionRecords.countKey(version.bucket(), version.key(), version.id());
@@ -75,7 +75,7 @@ public final class DownloadCounter {
       // orphaned count.
       records.change(
           COUNTS.create(key, count),
-          CHANGED.put(RetentionRecords.name(version.bucket(), version.key()), new Mark()));
+          CHANGED.put(RetentionRecords.fileKey(version.bucket(), version.key()), new Mark()));
     }
     return count;
   }

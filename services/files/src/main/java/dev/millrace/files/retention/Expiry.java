@@ -77,7 +77,7 @@ public final class Expiry {
   /// @return false in a cluster whose upgrade isn't finished. Such a cluster has no rules or
   ///   request counts, so the caller must remove old results itself
   public boolean step() {
-    if (!Failures.tolerating(ErrorCode.UNSUPPORTED, this::adoptPeriod)) {
+    if (!Failures.tolerating(ErrorCode.UNSUPPORTED, this::storeConfiguredPeriod)) {
       return false;
     }
     long now = clock.currentMillis();
@@ -100,13 +100,13 @@ public final class Expiry {
   /// Stores the configured retention period, and on the first call also the rule of the results
   /// bucket. If the period has changed, all expiry times that depend on downloads change, so the
   /// affected buckets are scanned again.
-  private void adoptPeriod() {
+  private void storeConfiguredPeriod() {
     var period = new Period(periodMillis);
     if (records.get(PERIOD, "").filter(row -> row.value().equals(period)).isPresent()) {
       return;
     }
     long results = catalog.query(new CatalogQuery.GetBucket(BucketName.RESULTS)).id();
-    records.change(RULES.put(BucketName.RESULTS.value(), RetentionRecords.ofResults(results)));
+    records.change(RULES.put(BucketName.RESULTS.value(), RetentionRecords.jobResultsRule(results)));
     for (Row<StoredKeepRule> rule : records.all(RULES, "")) {
       if (rule.value().byRequests()) {
         records.change(RetentionRecords.beginSurvey(new BucketName(rule.key())));
@@ -156,7 +156,9 @@ public final class Expiry {
 
   private List<RecordChange> surveyPage(Row<Survey> survey) {
     Optional<Row<StoredKeepRule>> rule =
-        records.get(RULES, survey.key()).filter(row -> RetentionRecords.applies(row, catalog));
+        records
+            .get(RULES, survey.key())
+            .filter(row -> RetentionRecords.belongsToCurrentBucket(row, catalog));
     if (rule.isEmpty()) {
       return List.of(SURVEYS.delete(survey));
     }
@@ -170,7 +172,7 @@ public final class Expiry {
       // The next page skips the last key's older versions, so always mark that key.
       boolean last = page.next().isPresent() && listed.equals(page.entries().getLast());
       if (rule.get().value().byRequests() || !listed.current() || listed.deleteMarker() || last) {
-        changes.add(CHANGED.put(RetentionRecords.name(bucket, listed.key()), new Mark()));
+        changes.add(CHANGED.put(RetentionRecords.fileKey(bucket, listed.key()), new Mark()));
       }
     }
     changes.add(

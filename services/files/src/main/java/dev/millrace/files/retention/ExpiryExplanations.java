@@ -31,7 +31,7 @@ final class ExpiryExplanations {
   /// @param replaceable whether a put or a delete of its key destroys the version at once
   /// @param end when the version expires, or empty if it never does
   /// @param periodMillis how long one download keeps a version
-  static String of(
+  static String explain(
       StoredKeepRule rule,
       boolean old,
       boolean replaceable,
@@ -44,19 +44,19 @@ final class ExpiryExplanations {
         + " until its key is written or deleted, because its bucket keeps no old versions";
   }
 
-  static String of(ObjectLock lock) {
+  static String explain(ObjectLock lock) {
     return lock.legalHold()
         ? "a legal hold protects it until the hold is removed"
         : "an object lock keeps it until "
             + Instant.ofEpochMilli(lock.retention().orElseThrow().untilMillis());
   }
 
-  static String of(LifecycleDeletion deletion) {
-    return name(deletion.rule())
+  static String explain(LifecycleDeletion deletion) {
+    return describeLifecycleRule(deletion.rule())
         + (deletion.toTrash() ? " then moves it to the trash" : " then deletes it permanently");
   }
 
-  static String name(String lifecycleRule) {
+  static String describeLifecycleRule(String lifecycleRule) {
     return "lifecycle rule '" + Text.printable(lifecycleRule) + "'";
   }
 
@@ -65,7 +65,7 @@ final class ExpiryExplanations {
   /// @param detailed whether to include the rule's ID and filter
   static Stream<LifecycleLimit> limits(LifecycleRule rule, boolean detailed) {
     LifecycleRule.Filter filter = rule.filter();
-    List<String> parts = new ArrayList<>(List.of(name(rule.id())));
+    List<String> parts = new ArrayList<>(List.of(describeLifecycleRule(rule.id())));
     filter
         .prefix()
         .filter(it -> !it.isEmpty())

@@ -21,7 +21,7 @@ public final class ExpiryForecast {
 
   /// Returns how long one download keeps a version, according to the setting that [Expiry] used
   /// when it last ran.
-  public static Optional<Duration> period(Catalog catalog) {
+  public static Optional<Duration> retentionPerDownload(Catalog catalog) {
     return new Records(catalog)
         .get(RetentionRecords.PERIOD, "")
         .map(row -> Duration.ofMillis(row.value().millis()));
@@ -30,7 +30,8 @@ public final class ExpiryForecast {
   /// Returns one sentence for each bucket and kind of rule under which something is due.
   ///
   /// @param period the value of `compute.keep-results`
-  public static List<String> of(Catalog catalog, Clock clock, IdSource ids, Duration period) {
+  public static List<String> describeDue(
+      Catalog catalog, Clock clock, IdSource ids, Duration period) {
     var records = new Records(catalog);
     long now = clock.currentMillis();
     List<String> lines = new ArrayList<>();
@@ -38,13 +39,13 @@ public final class ExpiryForecast {
       boolean isJobBucket = KeepRules.JOB_BUCKETS.contains(bucket.name());
       Optional<StoredKeepRule> rule =
           isJobBucket
-              ? Optional.of(RetentionRecords.ofResults(bucket.id()))
+              ? Optional.of(RetentionRecords.jobResultsRule(bucket.id()))
               : records
                   .get(RetentionRecords.RULES, bucket.name().value())
                   .map(Row::value)
                   .filter(it -> it.bucketId() == bucket.id());
       rule.map(it -> RuleCount.of(catalog, bucket.name(), it, period.toMillis(), now))
-          .filter(count -> count.due() > 0)
+          .filter(count -> count.dueCount() > 0)
           .ifPresent(count ->
               lines.add(
                   "bucket '%s': %s expires %s%s of its versions (%s)"
@@ -54,7 +55,7 @@ public final class ExpiryForecast {
                               ? "compute.keep-results = " + period.toDays()
                               : "its keep rule",
                           count.countedAll() ? "" : "at least ",
-                          count.due(),
+                          count.dueCount(),
                           ByteUnits.format(count.dueBytes()))));
     }
     LifecycleExpiry.due(catalog, clock, ids)

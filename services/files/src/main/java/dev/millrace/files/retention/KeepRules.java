@@ -92,7 +92,7 @@ public final class KeepRules {
     this.audit = audit;
     this.downloadCounter = downloadCounter;
     this.clock = clock;
-    this.periodMillis = downloadCounter.period().toMillis();
+    this.periodMillis = downloadCounter.retentionPerDownload().toMillis();
   }
 
   public static List<Kind<?>> kinds() {
@@ -146,7 +146,7 @@ public final class KeepRules {
             catalog,
             catalog.query(new CatalogQuery.GetBucket(bucket)),
             clock.currentMillis(),
-            downloadCounter.period());
+            downloadCounter.retentionPerDownload());
     VersionHistoryReader.Position position = VersionHistoryReader.positionOf(catalog, version);
     RetentionForecast.Version forecastVersion = forecast.version(position.listed());
     RetentionForecast.Lifetime lifetime =
@@ -157,7 +157,7 @@ public final class KeepRules {
     StoredKeepRule rule = ruleOf(bucket);
     Count count = count(bucket, key, version.id());
     Optional<Long> byRule =
-        rule.end(
+        rule.expiryMillis(
             forecastVersion.storedMillis(),
             position.successor().map(Listed::storedMillis),
             count.requests(),
@@ -166,12 +166,12 @@ public final class KeepRules {
         lifetime.lifecycle().map(by -> new LifecycleDeletion(by.id(), !old && !replaceable));
     Optional<LifecycleRule> oldVersionsRule =
         forecast
-            .covering(key, forecastVersion)
+            .matchingLifecycleRules(key, forecastVersion)
             .filter(by -> by.noncurrent().isPresent())
             .findFirst();
     String reason;
     if (deletion.isPresent()) {
-      reason = ExpiryExplanations.of(deletion.get());
+      reason = ExpiryExplanations.explain(deletion.get());
     } else if (!byRule.map(count::effectiveExpiry).equals(byRule)) {
       reason = "kept longer for a link";
     } else if (bucket.system() && !bucket.equals(BucketName.RESULTS)) {
@@ -181,20 +181,20 @@ public final class KeepRules {
     } else if (byRule.isEmpty() && oldVersionsRule.isPresent() && !replaceable) {
       reason =
           "it has no expiry date yet, but "
-              + ExpiryExplanations.name(oldVersionsRule.get().id())
+              + ExpiryExplanations.describeLifecycleRule(oldVersionsRule.get().id())
               + " deletes old versions";
     } else if (!rule.expiresAnything() && forecast.hasLifecycle() && !replaceable) {
       reason = "none of its bucket's lifecycle rules expires it";
     } else {
-      reason = ExpiryExplanations.of(rule, old, replaceable, byRule, periodMillis);
+      reason = ExpiryExplanations.explain(rule, old, replaceable, byRule, periodMillis);
     }
     Optional<ObjectLock> lock =
         Optional.of(forecast.lock(forecastVersion))
-            .filter(held -> held.holds(clock.earliestMillis(), false));
+            .filter(objectLock -> objectLock.holds(clock.earliestMillis(), false));
     return new Why(
         lifetime.endMillis(),
         rule.byRequests() ? count.requests() : 0,
-        reason + lock.map(held -> "; " + ExpiryExplanations.of(held)).orElse(""),
+        reason + lock.map(objectLock -> "; " + ExpiryExplanations.explain(objectLock)).orElse(""),
         deletion,
         lock);
   }
@@ -236,7 +236,7 @@ public final class KeepRules {
       records.change(
           List.of(
               COUNTS.put(name, after).expecting(row.map(Row::revision).orElse(0L)),
-              audit.entry(
+              audit.entryAsChange(
                   caller,
                   "keep-version",
                   ObjectRef.of(version)
@@ -262,7 +262,7 @@ public final class KeepRules {
   private StoredKeepRule ruleOf(BucketName bucket, Optional<Row<StoredKeepRule>> stored) {
     long id = catalog.query(new CatalogQuery.GetBucket(bucket)).id();
     return bucket.system()
-        ? RetentionRecords.ofResults(id)
+        ? RetentionRecords.jobResultsRule(id)
         : stored
             .map(Row::value)
             .filter(rule -> rule.bucketId() == id)
@@ -326,7 +326,8 @@ public final class KeepRules {
       StoredKeepRule rule =
           unchanged
               ? before
-              : StoredKeepRule.set(before.bucketId(), age, byRequests, clock.currentMillis());
+              : StoredKeepRule.withNoticePeriod(
+                  before.bucketId(), age, byRequests, clock.currentMillis());
       if (!unchanged && rule.expiresAnything()) {
         rights.requireDestroy(caller, bucket, "");
       }
@@ -354,7 +355,7 @@ public final class KeepRules {
                 bucket,
                 rule.byRequests() ? "by-requests" : "always",
                 rule.oldVersionsMillis().map(ExpiryExplanations::formatDuration).orElse("always"));
-    changes.add(audit.entry(caller, "set-keep-rule", subject));
+    changes.add(audit.entryAsChange(caller, "set-keep-rule", subject));
     records.change(changes);
     downloadCounter.ruleChanged();
   }
@@ -364,7 +365,7 @@ public final class KeepRules {
     String name = old.bucket() + "/" + old.key();
     if (old.version().equals(old.current())) {
       List<Listed> newest = new ArrayList<>();
-      VersionHistoryReader.ofKey(
+      VersionHistoryReader.visitKey(
           catalog, old.bucket(), old.key(), it -> newest.add(it.listed()) && newest.size() < 2);
       if (newest.size() != 1
           || !newest.getFirst().deleteMarker()

@@ -121,10 +121,10 @@ final class KeyExpiry {
           .all(COUNTS, RetentionRecords.countPrefix(bucket, key))
           .forEach(row -> counts.put(row.key(), row));
       orphans.putAll(counts);
-      VersionHistoryReader.ofKey(catalog, bucket, key, this::addToHistory);
+      VersionHistoryReader.visitKey(catalog, bucket, key, this::addToHistory);
       List<RecordChange> changes = new ArrayList<>(List.of(done));
       Optional<Row<StoredKeepRule>> rule = records.get(RULES, bucket.value());
-      if (rule.isPresent() && !RetentionRecords.applies(rule.get(), catalog)) {
+      if (rule.isPresent() && !RetentionRecords.belongsToCurrentBucket(rule.get(), catalog)) {
         changes.add(RULES.delete(rule.get()));
         rule = Optional.empty();
       }
@@ -133,7 +133,7 @@ final class KeyExpiry {
             .ifPresent(next ->
                 changes.add(
                     DUE.put(
-                        RetentionRecords.duePrefix(next) + RetentionRecords.name(bucket, key),
+                        RetentionRecords.duePrefix(next) + RetentionRecords.fileKey(bucket, key),
                         new Mark())));
       }
       boolean countsDownloads = rule.filter(row -> row.value().byRequests()).isPresent();
@@ -202,7 +202,7 @@ final class KeyExpiry {
     private Optional<Long> expiryMillis(StoredKeepRule rule, Entry entry) {
       Row<Count> row = counts.get(countKey(entry.listed()));
       Count count = row == null ? Count.NONE : row.value();
-      return rule.end(
+      return rule.expiryMillis(
               entry.listed().storedMillis(), entry.replacedMillis(), count.requests(), periodMillis)
           .map(count::effectiveExpiry)
           .map(at ->
@@ -221,7 +221,7 @@ final class KeyExpiry {
     private void execute(Row<StoredKeepRule> rule, RecordChange count, CatalogCommand<?> command) {
       var _ =
           records.change(
-              List.of(RetentionRecords.stillInForce(rule), count),
+              List.of(RetentionRecords.requireRuleUnchanged(rule), count),
               new CatalogCommand.IfCurrent<>(bucket, key, current, command));
     }
 

@@ -165,13 +165,13 @@ public final class LifecycleExpiry {
       if (listed.current()) {
         endKey();
         current = Optional.of(listed);
-        if (!listed.deleteMarker() && applies(listed, rule -> expired(rule, listed))) {
+        if (!listed.deleteMarker() && anyRuleMatches(listed, rule -> expired(rule, listed))) {
           delete(listed, Optional.empty());
         }
       } else {
         long newer = noncurrentSeen++;
         long replacedMillis = Math.max(successorMillis, listed.createdMillis());
-        if (applies(
+        if (anyRuleMatches(
             listed,
             rule ->
                 rule.removedMillis(replacedMillis, newer, dayMillis)
@@ -193,7 +193,7 @@ public final class LifecycleExpiry {
                   && noncurrentSeen == 0
                   && !Thread.currentThread().isInterrupted())
           .filter(marker ->
-              applies(
+              anyRuleMatches(
                   marker,
                   rule ->
                       rule.filter().byPrefixAlone()
@@ -216,7 +216,7 @@ public final class LifecycleExpiry {
       return LifecycleRule.after(sinceMillis, days, dayMillis) <= nowMillis;
     }
 
-    private boolean applies(Listed listed, Predicate<LifecycleRule> due) {
+    private boolean anyRuleMatches(Listed listed, Predicate<LifecycleRule> due) {
       return rules.stream()
           .filter(rule -> rule.covers(listed.key().value(), listed.sizeBytes()))
           .filter(due)

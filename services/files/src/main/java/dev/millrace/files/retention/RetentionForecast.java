@@ -79,7 +79,11 @@ public final class RetentionForecast {
   public RetentionForecast(Catalog catalog, Bucket bucket, long nowMillis) {
     // The background task that expires versions records the retention period. Until it has run
     // once, assume the minimum of one day.
-    this(catalog, bucket, nowMillis, ExpiryForecast.period(catalog).orElse(Duration.ofDays(1)));
+    this(
+        catalog,
+        bucket,
+        nowMillis,
+        ExpiryForecast.retentionPerDownload(catalog).orElse(Duration.ofDays(1)));
   }
 
   /// @param period how long one request keeps a version, which is the setting
@@ -90,7 +94,7 @@ public final class RetentionForecast {
     this.nowMillis = nowMillis;
     this.keepRule =
         KeepRules.JOB_BUCKETS.contains(bucket.name())
-            ? Optional.of(RetentionRecords.ofResults(bucket.id()))
+            ? Optional.of(RetentionRecords.jobResultsRule(bucket.id()))
             : records
                 .get(RetentionRecords.RULES, bucket.name().value())
                 .map(Row::value)
@@ -111,7 +115,7 @@ public final class RetentionForecast {
   }
 
   /// Whether a rule destroys the earlier versions of a key.
-  public boolean endsVersionsOf(ObjectKey key) {
+  public boolean expiresOldVersionsOf(ObjectKey key) {
     return keepRule.isPresent()
         || lifecycle.stream()
             .anyMatch(it ->
@@ -152,21 +156,22 @@ public final class RetentionForecast {
   /// Reports what would be locked, and what would expire sooner, if versions were added to a key.
   ///
   /// @param added the new versions, newest first
-  public void ofWrite(
+  public void reportWriteConsequences(
       ObjectKey key, List<Version> added, BiConsumer<Consequence, String> consequences) {
     if (hasRules()) {
-      List<Listed> present = records.versions().history(bucket.name(), key);
-      compare(
+      List<Listed> existing = records.versions().history(bucket.name(), key);
+      reportEarlierExpiriesAndLocks(
           key,
-          expiryTimes(key, versions(present)),
-          Stream.concat(added.stream(), survivors(present).stream()).toList(),
+          expiryTimes(key, versions(existing)),
+          Stream.concat(added.stream(), survivors(existing).stream()).toList(),
           consequences);
     }
   }
 
   /// Reports a file that a rule would delete again as soon as it is restored from the trash,
   /// because it keeps its original date.
-  public void ofUndelete(ObjectKey key, BiConsumer<Consequence, String> consequences) {
+  public void reportUndeleteConsequences(
+      ObjectKey key, BiConsumer<Consequence, String> consequences) {
     List<Listed> history = hasRules() ? records.versions().history(bucket.name(), key) : List.of();
     if (history.size() > 1 && expiryMillis(key, versions(history.subList(1, 2)), 0) <= nowMillis) {
       consequences.accept(Consequence.OVERDUE, bucket.name() + "/" + key);
@@ -177,27 +182,27 @@ public final class RetentionForecast {
   /// to `key` and replaced the file there.
   ///
   /// @param source the forecast for the bucket that the file comes from
-  /// @param present the versions that `key` has now, newest first
-  void ofMove(
+  /// @param existing the versions that `key` has now, newest first
+  void reportMoveConsequences(
       RetentionForecast source,
       KeyHistory moved,
       ObjectKey key,
-      List<Listed> present,
+      List<Listed> existing,
       BiConsumer<Consequence, String> consequences) {
     List<Version> after = new ArrayList<>(source.versions(moved.entries()));
     // People move a job result in order to keep it, so any expiry is worth reporting.
-    Map<ObjectRef, Long> before =
+    Map<ObjectRef, Long> expiriesBefore =
         source.bucket.name().system() ? new HashMap<>() : source.expiryTimes(moved.key(), after);
-    before.putAll(expiryTimes(key, versions(present)));
-    if (present.isEmpty() || present.getFirst().deleteMarker()) {
-      after.addAll(versions(present));
+    expiriesBefore.putAll(expiryTimes(key, versions(existing)));
+    if (existing.isEmpty() || existing.getFirst().deleteMarker()) {
+      after.addAll(versions(existing));
     } else if (moved.newest().deleteMarker()) {
-      after.addAll(0, versions(present));
+      after.addAll(0, versions(existing));
     } else {
       after.add(Version.markerAt(nowMillis));
-      after.addAll(survivors(present));
+      after.addAll(survivors(existing));
     }
-    compare(key, before, after, consequences);
+    reportEarlierExpiriesAndLocks(key, expiriesBefore, after, consequences);
   }
 
   /// Returns the entries of a history that remain when a new version or delete marker is added.
@@ -210,7 +215,7 @@ public final class RetentionForecast {
 
   /// Reports the versions in the planned history `after` that would expire sooner than they do now,
   /// or be locked. `before` holds the current expiry times.
-  private void compare(
+  private void reportEarlierExpiriesAndLocks(
       ObjectKey key,
       Map<ObjectRef, Long> before,
       List<Version> after,
@@ -219,9 +224,9 @@ public final class RetentionForecast {
     long[] advancedExpiries = new long[after.size()];
     for (int i = 0; i < after.size(); i++) {
       long end = expiryMillis(key, after, i);
-      long earlier = after.get(i).ref().map(before::get).orElse(NEVER);
+      long previousEnd = after.get(i).ref().map(before::get).orElse(NEVER);
       advancedExpiries[i] =
-          end < earlier || (end <= nowMillis && isNewToBucket(after.get(i))) ? end : NEVER;
+          end < previousEnd || (end <= nowMillis && isNewToBucket(after.get(i))) ? end : NEVER;
     }
     report(name, advancedExpiries[0], Consequence.OVERDUE, Consequence.EXPIRES, consequences);
     report(
@@ -287,7 +292,8 @@ public final class RetentionForecast {
                         newerCount - 1,
                         dayMillis)
                     .orElse(NEVER);
-    Optional<LifecycleRule> first = covering(key, version).min(Comparator.comparingLong(due));
+    Optional<LifecycleRule> first =
+        matchingLifecycleRules(key, version).min(Comparator.comparingLong(due));
     long dueMillis = first.map(due::applyAsLong).orElse(NEVER);
     long byLifecycle = successor.isEmpty() ? dueMillis : firstUnlockedMillis(version, dueMillis);
     long byKeepRule =
@@ -300,7 +306,7 @@ public final class RetentionForecast {
   }
 
   /// The enabled lifecycle rules whose filters match a version.
-  Stream<LifecycleRule> covering(ObjectKey key, Version version) {
+  Stream<LifecycleRule> matchingLifecycleRules(ObjectKey key, Version version) {
     return lifecycle.stream()
         .filter(rule -> rule.covers(key.value(), version.sizeBytes()))
         .filter(rule ->
@@ -322,7 +328,7 @@ public final class RetentionForecast {
                     RetentionRecords.countKey(it.bucket(), it.key(), it.version().orElseThrow())))
             .map(Row::value)
             .orElse(Count.NONE);
-    return rule.end(
+    return rule.expiryMillis(
             version.storedMillis(),
             successor.map(Version::storedMillis),
             count.requests(),

@@ -80,21 +80,22 @@ public final class RetentionMoves implements MoveParticipant {
       RetentionForecast target,
       ChangePlan.Builder plan) {
     UncheckedVersionLookup versions = records.versions();
-    boolean vacant = versions.isVacant(rename.to());
+    boolean destinationIsEmpty = versions.isVacant(rename.to());
     versions
         .histories(rename.from(), Optional.empty())
         .forEach(history -> {
           KeyScope from = KeyScope.of(rename.from().bucket(), history.key());
           KeyScope to = from.moved(rename.from(), rename.to());
-          if (!to.folder() && !move.changed(versions, from, to)) {
+          if (!to.folder() && !move.changedSincePreview(versions, from, to)) {
             var key = new ObjectKey(to.path());
-            List<Listed> present = vacant ? List.of() : versions.history(to.bucket(), key);
+            List<Listed> existing =
+                destinationIsEmpty ? List.of() : versions.history(to.bucket(), key);
             boolean conflict =
                 !history.newest().deleteMarker()
-                    && !present.isEmpty()
-                    && !present.getFirst().deleteMarker();
+                    && !existing.isEmpty()
+                    && !existing.getFirst().deleteMarker();
             if (!(move.skips() && conflict)) {
-              target.ofMove(source, history, key, present, plan::add);
+              target.reportMoveConsequences(source, history, key, existing, plan::add);
             }
           }
         });
@@ -106,7 +107,9 @@ public final class RetentionMoves implements MoveParticipant {
         ? Optional.empty()
         : records
             .get(RetentionRecords.RULES, target.value())
-            .filter(row -> row.value().expiresAnything() && RetentionRecords.applies(row, catalog))
+            .filter(row ->
+                row.value().expiresAnything()
+                    && RetentionRecords.belongsToCurrentBucket(row, catalog))
             .map(_ -> "The expiry rule of bucket " + target);
   }
 
@@ -131,7 +134,7 @@ public final class RetentionMoves implements MoveParticipant {
   }
 
   @Override
-  public List<RecordChange> follow(Move move, List<MovedKey> keys) {
+  public List<RecordChange> changesForBatch(Move move, List<MovedKey> keys) {
     // All keys of one command are in the same bucket.
     String folder = KeyPaths.commonParent(keys.stream().map(key -> key.from().path()));
     if (keys.isEmpty()

@@ -65,7 +65,7 @@ final class RetentionRecords {
 
   private RetentionRecords() {}
 
-  static String name(BucketName bucket, ObjectKey key) {
+  static String fileKey(BucketName bucket, ObjectKey key) {
     return bucket + "/" + key;
   }
 
@@ -74,7 +74,7 @@ final class RetentionRecords {
   }
 
   static String countPrefix(BucketName bucket, ObjectKey key) {
-    return name(bucket, key) + "\0";
+    return fileKey(bucket, key) + "\0";
   }
 
   static String countKey(BucketName bucket, ObjectKey key, VersionId version) {
@@ -88,7 +88,7 @@ final class RetentionRecords {
   }
 
   /// Returns a no-op change that fails if the rule has changed since it was read.
-  static RecordChange stillInForce(Row<StoredKeepRule> rule) {
+  static RecordChange requireRuleUnchanged(Row<StoredKeepRule> rule) {
     return RETIRED.delete(Long.toString(rule.revision())).expecting(0);
   }
 
@@ -97,13 +97,13 @@ final class RetentionRecords {
   }
 
   /// Returns the rule for the results of jobs that have no named output.
-  static StoredKeepRule ofResults(long bucketId) {
+  static StoredKeepRule jobResultsRule(long bucketId) {
     return new StoredKeepRule(bucketId, Optional.empty(), true, 0);
   }
 
   /// Returns whether a stored rule belongs to the current bucket with that name, and not to an
   /// earlier one.
-  static boolean applies(Row<StoredKeepRule> rule, Catalog catalog) {
+  static boolean belongsToCurrentBucket(Row<StoredKeepRule> rule, Catalog catalog) {
     return new UncheckedVersionLookup(catalog)
         .hasBucket(new BucketName(rule.key()), rule.value().bucketId());
   }

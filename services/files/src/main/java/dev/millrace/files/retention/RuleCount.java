@@ -54,7 +54,7 @@ final class RuleCount implements Predicate<Entry> {
   }
 
   /// Returns the number of versions that expire as soon as the rule takes effect.
-  long due() {
+  long dueCount() {
     return due;
   }
 
@@ -91,7 +91,7 @@ final class RuleCount implements Predicate<Entry> {
   }
 
   private Optional<Long> end(Entry entry, Count count) {
-    return rule.end(
+    return rule.expiryMillis(
             entry.listed().storedMillis(), entry.replacedMillis(), count.requests(), periodMillis)
         .map(count::effectiveExpiry);
   }

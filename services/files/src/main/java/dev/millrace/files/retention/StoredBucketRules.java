@@ -89,7 +89,7 @@ public final class StoredBucketRules {
           rules.isEmpty()
               ? LIFECYCLES.delete(bucket.value())
               : LIFECYCLES.put(bucket.value(), value),
-          audit.entry(caller, "set-lifecycle", bucket + " rules=" + rules.size()));
+          audit.entryAsChange(caller, "set-lifecycle", bucket + " rules=" + rules.size()));
       lifecycleCache.clear();
     }
 
@@ -109,7 +109,7 @@ public final class StoredBucketRules {
       var value = new Tags(bucketId(bucket), tags);
       records.change(
           tags.isEmpty() ? TAGS.delete(bucket.value()) : TAGS.put(bucket.value(), value),
-          audit.entry(caller, "tag-bucket", bucket.value()));
+          audit.entryAsChange(caller, "tag-bucket", bucket.value()));
     }
   }
 }

@@ -21,7 +21,7 @@ record StoredKeepRule(
   private static final long LATEST_MILLIS = 253_402_300_799_999L;
 
   /// Creates a rule that is set at `nowMillis`, and takes effect after a notice period.
-  static StoredKeepRule set(
+  static StoredKeepRule withNoticePeriod(
       long bucketId, Optional<Long> oldVersionsMillis, boolean byRequests, long nowMillis) {
     // A rule that counts requests also expires current versions, so it always gets the full notice
     // period, even if old versions are kept for less than that.
@@ -40,7 +40,7 @@ record StoredKeepRule(
   ///
   /// @param replacedMillis when the next newer version or delete marker was added
   /// @param periodMillis how long one request keeps a version
-  Optional<Long> end(
+  Optional<Long> expiryMillis(
       long createdMillis, Optional<Long> replacedMillis, long requests, long periodMillis) {
     Optional<Long> byAge = replacedMillis.flatMap(at -> oldVersionsMillis.map(age -> at + age));
     if (!byRequests && byAge.isEmpty()) {

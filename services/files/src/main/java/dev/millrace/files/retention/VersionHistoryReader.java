@@ -37,18 +37,19 @@ final class VersionHistoryReader {
   /// Finds a version in its history, and fails if it has been destroyed.
   static Position positionOf(Catalog catalog, ObjectVersion version) {
     var last = new AtomicReference<Optional<Position>>(Optional.empty());
-    ofKey(
+    visitKey(
         catalog,
         version.bucket(),
         version.key(),
         entry -> {
-          Optional<Position> above = entry.listed().current() ? Optional.empty() : last.get();
+          Optional<Position> newerPosition =
+              entry.listed().current() ? Optional.empty() : last.get();
           last.set(
               Optional.of(
                   new Position(
                       entry.listed(),
-                      above.map(Position::listed),
-                      above.map(it -> it.newer() + 1).orElse(0L))));
+                      newerPosition.map(Position::listed),
+                      newerPosition.map(it -> it.newer() + 1).orElse(0L))));
           return !entry.listed().version().equals(version.id());
         });
     return last.get()
@@ -58,7 +59,8 @@ final class VersionHistoryReader {
 
   /// Visits the history of one key, newest first, while `visitor` returns true. A bucket that does
   /// not exist has none.
-  static void ofKey(Catalog catalog, BucketName bucket, ObjectKey key, Predicate<Entry> visitor) {
+  static void visitKey(
+      Catalog catalog, BucketName bucket, ObjectKey key, Predicate<Entry> visitor) {
     Failures.tolerating(
         ErrorCode.NO_SUCH_BUCKET,
         () ->

@@ -78,7 +78,7 @@ record PartWriter(
           ? commitFile(row, key, written, condition)
           : commitPart(row, key, md5, written);
     } catch (MillraceException e) {
-      if (!Catalog.inDoubt(e)) {
+      if (!Catalog.mayHaveExecuted(e)) {
         content.discard(written.content());
       }
       throw e.code() == ErrorCode.PRECONDITION_FAILED
@@ -136,7 +136,7 @@ record PartWriter(
     try {
       long startNanos = clock.nanoTime();
       long writtenBytes = body.writeTo(writer);
-      while (!isFull(writtenBytes, startNanos) && body.next()) {
+      while (!isFull(writtenBytes, startNanos) && body.readNextBlock()) {
         writtenBytes += body.writeTo(writer);
       }
       return writer.finish(body.endsFile());
@@ -157,7 +157,7 @@ record PartWriter(
     if (open.parts() == 0) {
       parts.ensureBucket();
     }
-    Upload after = open.advanced(written.sizeBytes(), UploadExpiry.ofOpen(clock));
+    Upload after = open.advanced(written.sizeBytes(), UploadExpiry.expiryOfOpenUpload(clock));
     var next =
         new OpenUpload(
             after,
@@ -183,7 +183,7 @@ record PartWriter(
   private Upload commitFile(
       Row<OpenUpload> row, WrappedKey key, Written last, Precondition condition) {
     OpenUpload open = row.value();
-    Upload after = open.advanced(last.sizeBytes(), UploadExpiry.ofFinished(clock));
+    Upload after = open.advanced(last.sizeBytes(), UploadExpiry.expiryOfFinishedUpload(clock));
     var file =
         new Stored(
             after.lengthBytes(),

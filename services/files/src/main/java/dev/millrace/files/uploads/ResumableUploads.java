@@ -114,7 +114,7 @@ public final class ResumableUploads {
     return upload.bucket() + "/" + upload.key();
   }
 
-  private static MillraceException unknown() {
+  private static MillraceException noSuchUpload() {
     return new MillraceException(
         ErrorCode.NO_SUCH_RECORD, "upload: no such upload, or it has expired: start a new one");
   }
@@ -160,7 +160,8 @@ public final class ResumableUploads {
       checkLimits(request);
       request.cutoff().ifPresent(_ -> records.requireFormat(FeatureFormat.RELEASE_06));
       withoutSuggestion(bucket, () -> catalog.query(new CatalogQuery.GetBucket(bucket)));
-      QuotaCheck.requireRoom(catalog, bucket, request.key(), Optional.of(request.lengthBytes()));
+      QuotaCheck.requireWithinQuota(
+          catalog, bucket, request.key(), Optional.of(request.lengthBytes()));
       var upload =
           new Upload(
               ids.timeOrdered().toString(),
@@ -169,7 +170,7 @@ public final class ResumableUploads {
               request.lengthBytes(),
               0,
               request.metadata(),
-              UploadExpiry.ofOpen(clock));
+              UploadExpiry.expiryOfOpenUpload(clock));
       ResumableUploadSecrets encrypted =
           ResumableUploadSecrets.of(keys.newDataKey(), new ResumableMd5(), keys, ids);
       var open =
@@ -196,14 +197,14 @@ public final class ResumableUploads {
       Upload before = requireOffset(offsetBytes, state(id, first));
       long missingBytes = before.lengthBytes() - offsetBytes;
       if (bodyBytes.orElse(0L) > missingBytes) {
-        throw UploadBody.tooLong();
+        throw UploadBody.tooLongError();
       }
       UploadBody body = new UploadBody(source, missingBytes);
       return runningAppends.run(
           key(id),
           () -> {
-            Upload latest = body.next() ? writePart(first.orElseThrow(), body) : before;
-            while (body.next()) {
+            Upload latest = body.readNextBlock() ? writePart(first.orElseThrow(), body) : before;
+            while (body.readNextBlock()) {
               Optional<Row<OpenUpload>> row = records.get(OPEN, key(id));
               requireOffset(latest.offsetBytes(), state(id, row));
               latest = writePart(row.orElseThrow(), body);
@@ -239,7 +240,7 @@ public final class ResumableUploads {
 
     private String key(String id) {
       if (!ID.matcher(id).matches()) {
-        throw unknown();
+        throw noSuchUpload();
       }
       return OpenUpload.key(caller.id(), id);
     }
@@ -252,7 +253,7 @@ public final class ResumableUploads {
           open.map(row -> row.value().upload())
               .or(() -> records.get(FINISHED, key(id)).map(Row::value))
               .filter(ResumableUploads.this::isUnexpired)
-              .orElseThrow(ResumableUploads::unknown);
+              .orElseThrow(ResumableUploads::noSuchUpload);
       requireRight(upload.bucket(), upload.key());
       return upload;
     }
@@ -269,7 +270,7 @@ public final class ResumableUploads {
 
     private void requireRight(BucketName bucket, ObjectKey key) {
       if (!mayWrite(caller, bucket, key)) {
-        audit.refused(caller, Right.WRITE.word(), bucket + "/" + key);
+        audit.recordDenial(caller, Right.WRITE.word(), bucket + "/" + key);
         throw new MillraceException(
             ErrorCode.ACCESS_DENIED,
             Text.printable(bucket + "/" + key)

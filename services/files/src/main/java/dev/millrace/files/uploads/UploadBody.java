@@ -26,7 +26,7 @@ final class UploadBody {
     this.block = new byte[(int) Math.min(Limits.FRAME_BYTES, missingBytes)];
   }
 
-  static MillraceException tooLong() {
+  static MillraceException tooLongError() {
     return new MillraceException(
         ErrorCode.TOO_LARGE,
         "upload: the body goes past the length that was declared: send only the missing bytes, or begin a new upload");
@@ -37,7 +37,7 @@ final class UploadBody {
   /// @return whether the block has any bytes
   /// @throws MillraceException `TOO_LARGE`, instead of returning the file's last block, if more
   ///   data follows it
-  boolean next() {
+  boolean readNextBlock() {
     blockLength = 0;
     try {
       while (!ended && missingBytes > 0 && blockLength < block.length) {
@@ -51,7 +51,7 @@ final class UploadBody {
       if (!ended && missingBytes == 0) {
         ended = true;
         if (source.read() >= 0) {
-          throw tooLong();
+          throw tooLongError();
         }
       }
     } catch (IOException e) {

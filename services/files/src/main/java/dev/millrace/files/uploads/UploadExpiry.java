@@ -41,12 +41,12 @@ public final class UploadExpiry {
   }
 
   /// Returns the expiry time for an unfinished upload that has just received data.
-  static long ofOpen(Clock clock) {
+  static long expiryOfOpenUpload(Clock clock) {
     return clock.currentMillis() + IDLE_TIMEOUT.toMillis();
   }
 
   /// Returns the expiry time for the record of an upload that has just finished.
-  static long ofFinished(Clock clock) {
+  static long expiryOfFinishedUpload(Clock clock) {
     return clock.currentMillis() + FINISHED_RECORD_LIFETIME.toMillis();
   }
 

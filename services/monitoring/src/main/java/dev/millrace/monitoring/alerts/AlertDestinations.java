@@ -17,8 +17,9 @@ public record AlertDestinations(Optional<URI> webhook, String format, Optional<S
 
   /// Fills in the webhook and the email address from `fallback` where they are missing.
   AlertDestinations or(AlertDestinations fallback) {
-    AlertDestinations chat = webhook.isPresent() ? this : fallback;
-    return new AlertDestinations(chat.webhook, chat.format, email.or(fallback::email));
+    AlertDestinations webhookSource = webhook.isPresent() ? this : fallback;
+    return new AlertDestinations(
+        webhookSource.webhook, webhookSource.format, email.or(fallback::email));
   }
 
   /// The part of the webhook's URL that is not a secret.

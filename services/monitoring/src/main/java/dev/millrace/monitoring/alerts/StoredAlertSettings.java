@@ -45,52 +45,52 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
 
   private static final Kind<Stored> KIND =
       new Kind<>("alert-settings", Stored.class, Kind.Access.ACCOUNTS)
-          .since(FeatureFormat.RELEASE_07);
+          .sinceFormat(FeatureFormat.RELEASE_07);
 
   public static List<Kind<?>> kinds() {
     return List.of(KIND);
   }
 
   /// Returns the destinations that a master should use, given its own `[alerts]` settings.
-  public AlertDestinations effective(AlertDestinations own) {
-    return effective(load().value(), own);
+  public AlertDestinations effective(AlertDestinations localSettings) {
+    return effective(load().value(), localSettings);
   }
 
-  private AlertDestinations effective(Stored stored, AlertDestinations own) {
+  private AlertDestinations effective(Stored stored, AlertDestinations localSettings) {
     return stored
         .saved()
         .map(this::decrypt)
         .orElseGet(() ->
             stored.files().stream()
                 .map(copy -> decrypt(copy.destinations()))
-                .reduce(own, AlertDestinations::or));
+                .reduce(localSettings, AlertDestinations::or));
   }
 
   /// Updates the copy of a master's settings. If they have changed, the copies of former masters
   /// are dropped. Settings that no master had before also replace the saved destinations, so that
   /// editing `millrace.toml` always has an effect, while merely restarting or adding a master has
   /// none.
-  public void copyFile(
+  public void recordFileSettings(
       String node, AlertDestinations fileSettings, Predicate<String> isMaster, Audit audit) {
     Records.retry(() -> {
       Row<Stored> row = load();
       List<FileCopy> copies = new ArrayList<>(row.value().files());
-      Predicate<FileCopy> own = copy -> copy.node().equals(node);
+      Predicate<FileCopy> isFromThisNode = copy -> copy.node().equals(node);
       Predicate<FileCopy> same = copy -> decrypt(copy.destinations()).equals(fileSettings);
       if (fileSettings.isEmpty()
-          ? copies.stream().noneMatch(own)
-          : copies.stream().anyMatch(own.and(same))) {
+          ? copies.stream().noneMatch(isFromThisNode)
+          : copies.stream().anyMatch(isFromThisNode.and(same))) {
         return;
       }
       boolean isNew = !fileSettings.isEmpty() && copies.stream().noneMatch(same);
-      copies.removeIf(own.or(copy -> !isMaster.test(copy.node())));
+      copies.removeIf(isFromThisNode.or(copy -> !isMaster.test(copy.node())));
       if (!fileSettings.isEmpty()) {
         copies.addFirst(new FileCopy(node, encrypt(fileSettings)));
       }
       store(
           row,
           new Stored(isNew ? Optional.empty() : row.value().saved(), copies),
-          audit.entry(
+          audit.entryAsChange(
               Caller.HOME,
               "change-alert-settings",
               "millrace.toml of " + node + ": " + fileSettings));
@@ -127,7 +127,7 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
       store(
           row,
           new Stored(Optional.of(encrypt(after)), row.value().files()),
-          audit.entry(caller, "change-alert-settings", after.toString()));
+          audit.entryAsChange(caller, "change-alert-settings", after.toString()));
     });
   }
 
@@ -138,7 +138,7 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
       if (row.value().saved().isPresent()) {
         var after = new Stored(Optional.empty(), row.value().files());
         String now = effective(after, AlertDestinations.NONE).toString();
-        store(row, after, audit.entry(caller, "reset-alert-settings", now));
+        store(row, after, audit.entryAsChange(caller, "reset-alert-settings", now));
       }
     });
   }

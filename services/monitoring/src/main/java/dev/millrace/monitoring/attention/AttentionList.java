@@ -44,7 +44,7 @@ public record AttentionList(
 
   /// The key is the id of the account.
   static final Kind<SeenItems> KIND =
-      new Kind<>("seen-items", SeenItems.class, Kind.Access.NONE).since(FeatureFormat.MOVES);
+      new Kind<>("seen-items", SeenItems.class, Kind.Access.NONE).sinceFormat(FeatureFormat.MOVES);
 
   /// Beyond this limit the oldest marks are dropped, and their items may reappear.
   private static final int MAX_MARKS = 2000;
@@ -102,7 +102,7 @@ public record AttentionList(
           ownItem != null
               ? new Marked.Personal(AccountAttentionItems.subject(ownItem))
               : UnreviewedAnalyses.jobOf(id)
-                  .map(job -> findings.mark(caller, job, seen))
+                  .map(job -> findings.markSeen(caller, job, seen))
                   .orElseGet(Marked.Unknown::new);
       anyItemFound |= !(marked instanceof Marked.Unknown);
       if (marked instanceof Marked.Personal(String subject)) {
@@ -127,7 +127,7 @@ public record AttentionList(
     List<RecordChange> changes = new ArrayList<>();
     subjects.forEach((id, subject) -> {
       if (undo ? ids.remove(id) : (!ids.contains(id) && ids.add(id))) {
-        changes.add(audit.entry(caller, undo ? "mark-unseen" : "mark-seen", subject));
+        changes.add(audit.entryAsChange(caller, undo ? "mark-unseen" : "mark-seen", subject));
       }
     });
     var after = new SeenItems(ids.subList(Math.max(0, ids.size() - MAX_MARKS), ids.size()));

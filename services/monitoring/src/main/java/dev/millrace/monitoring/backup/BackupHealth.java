@@ -42,19 +42,19 @@ public final class BackupHealth {
   }
 
   private HealthOperations.LastBackup lastBackup() {
-    List<Long> allEntries = new ArrayList<>();
+    List<Long> lastGoodMillis = new ArrayList<>();
     List<Long> offStoreDiskMillis = new ArrayList<>();
     boolean allOnStoreDisk = true;
     for (BackupRecords.StoredTarget target : records.targets()) {
       if (target.lastGoodMillis().isEmpty()) {
         continue;
       }
-      allEntries.add(target.lastGoodMillis().get());
+      lastGoodMillis.add(target.lastGoodMillis().get());
       if (!target.address().startsWith("/")) {
         offStoreDiskMillis.add(target.lastGoodMillis().get());
       }
       List<StoredDisk> good =
-          disks.of(target.address()).stream()
+          disks.disksOf(target.address()).stream()
               .filter(it -> it.lastGoodMillis().isPresent())
               .toList();
       good.stream()
@@ -64,14 +64,14 @@ public final class BackupHealth {
           !good.isEmpty() && good.stream().allMatch(it -> it.onStoreDisk().orElse(false));
     }
     return new HealthOperations.LastBackup(
-        allEntries.stream().max(Long::compare),
+        lastGoodMillis.stream().max(Long::compare),
         offStoreDiskMillis.stream().max(Long::compare),
-        allOnStoreDisk && !allEntries.isEmpty());
+        allOnStoreDisk && !lastGoodMillis.isEmpty());
   }
 
   private Stream<Problem> sharedDiskProblems() {
     return records.targets().stream()
-        .filter(it -> disks.onStoreDisk(it.address()))
+        .filter(it -> disks.sharesDiskWithStore(it.address()))
         .map(it ->
             new Problem(
                 "the backup in %s is on the same disk as the store, and would be lost with it"
@@ -136,9 +136,9 @@ public final class BackupHealth {
                 "fix the cause, and run 'millrace backup run'",
                 period.isEmpty()));
       }
-      List<StoredDisk> allEntries = disks.of(target.address());
-      for (StoredDisk disk : allEntries) {
-        diskProblem(disk, allEntries.size() > 1, period.isPresent())
+      List<StoredDisk> targetDisks = disks.disksOf(target.address());
+      for (StoredDisk disk : targetDisks) {
+        diskProblem(disk, targetDisks.size() > 1, period.isPresent())
             .ifPresent(problem -> problems.put(target.address() + " " + disk.name(), problem));
       }
     }

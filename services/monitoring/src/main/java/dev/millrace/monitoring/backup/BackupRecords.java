@@ -102,7 +102,7 @@ public final class BackupRecords {
 
     /// Returns whether the failure was recorded by [#damaged]. Earlier releases indicated this only
     /// in the text.
-    public boolean failedInReader() {
+    public boolean failedWhileReading() {
       return errorInfo
           .map(info -> info.reason().equals(READER_REASON))
           .orElseGet(() -> failure.filter(why -> why.startsWith(BY_READER)).isPresent());

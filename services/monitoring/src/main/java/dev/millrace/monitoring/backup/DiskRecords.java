@@ -51,7 +51,7 @@ public final class DiskRecords {
 
   /// Returns a target's disks, ordered by name. The list is empty if no backup task has accessed
   /// the target since release 0.3.0.
-  public List<StoredDisk> of(String address) {
+  public List<StoredDisk> disksOf(String address) {
     return records.all(KIND, "").stream()
         .map(Row::value)
         .filter(it -> it.target().equals(address))
@@ -62,21 +62,21 @@ public final class DiskRecords {
   /// store.
   public List<String> disksWithPendingErasures(String address) {
     ErasedList erased = ErasedList.read(records.versions().catalog());
-    return of(address).stream()
+    return disksOf(address).stream()
         .filter(disk -> disk.mayHoldErasedFiles(erased))
         .map(StoredDisk::name)
         .toList();
   }
 
   /// Whether a target is known to share a disk with the store.
-  public boolean onStoreDisk(String address) {
-    return of(address).stream().anyMatch(disk -> disk.onStoreDisk().orElse(false));
+  public boolean sharesDiskWithStore(String address) {
+    return disksOf(address).stream().anyMatch(disk -> disk.onStoreDisk().orElse(false));
   }
 
   /// Returns a disk's record, or its initial record if it has none yet. Fails with `NO_SUCH_RECORD`
   /// if the target doesn't exist.
   public StoredDisk get(String address, String name) {
-    return findOrInitial(of(address), targets.target(address), name);
+    return findOrInitial(disksOf(address), targets.target(address), name);
   }
 
   private StoredDisk findOrInitial(
@@ -85,7 +85,7 @@ public final class DiskRecords {
         .filter(it -> it.name().equals(name))
         .findAny()
         .orElseGet(() ->
-            StoredDisk.added(
+            StoredDisk.initial(
                     target.address(),
                     name,
                     clock.currentMillis(),
@@ -103,7 +103,7 @@ public final class DiskRecords {
   /// Removes the record of one disk from a target that has several.
   public void remove(String address, String name, RecordChange... additionalChanges) {
     List<String> names =
-        of(targets.target(address).address()).stream().map(StoredDisk::name).toList();
+        disksOf(targets.target(address).address()).stream().map(StoredDisk::name).toList();
     if (!names.contains(name) || names.size() == 1) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_RECORD,
@@ -124,7 +124,7 @@ public final class DiskRecords {
       records
           .get(BackupRecords.TARGETS, address)
           .ifPresent(row -> {
-            List<StoredDisk> disks = new ArrayList<>(of(address));
+            List<StoredDisk> disks = new ArrayList<>(disksOf(address));
             StoredDisk before = findOrInitial(disks, row.value(), name);
             Optional<StoredDisk> after = change.apply(before);
             disks.remove(before);

@@ -61,7 +61,7 @@ public record SnapshotIds(
         expected, unsettled, minus(expected, minus(expected, ids)), damaged, held);
   }
 
-  public SnapshotIds withHeld(List<String> ids) {
+  public SnapshotIds withSnapshotsOfOtherStore(List<String> ids) {
     return new SnapshotIds(expected, unsettled, missing, damaged, plus(held, ids));
   }
 

@@ -66,7 +66,7 @@ public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
   ///
   /// @param snapshots the snapshots as they were written, oldest first
   /// @param damaged the ids of the snapshots that have lost parts since then
-  public Set<String> kept(List<SnapshotSummary> snapshots, Set<String> damaged) {
+  public Set<String> idsToKeep(List<SnapshotSummary> snapshots, Set<String> damaged) {
     Set<String> kept = new HashSet<>();
     snapshots.reversed().stream().limit(1).map(SnapshotSummary::id).forEach(kept::add);
     List<SnapshotSummary> completeWhenWritten =
@@ -86,12 +86,13 @@ public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
   /// snapshot never displaces another one.
   ///
   /// @param earliestMillis a lower bound for the true time
-  public Set<String> kept(
+  public Set<String> idsToKeep(
       List<SnapshotSummary> snapshots, Set<String> damaged, long earliestMillis) {
     long lastMillis = earliestMillis + Clock.TOLERANCE.toMillis();
-    Set<String> kept = kept(snapshots, damaged);
+    Set<String> kept = idsToKeep(snapshots, damaged);
     kept.addAll(
-        kept(snapshots.stream().filter(it -> it.createdMillis() <= lastMillis).toList(), damaged));
+        idsToKeep(
+            snapshots.stream().filter(it -> it.createdMillis() <= lastMillis).toList(), damaged));
     return kept;
   }
 

@@ -29,7 +29,7 @@ public record StoredDisk(
     Optional<Boolean> onStoreDisk) {
 
   /// Creates the record of a disk that has no known snapshots.
-  public static StoredDisk added(String target, String name, long nowMillis, long cleanMillis) {
+  public static StoredDisk initial(String target, String name, long nowMillis, long cleanMillis) {
     return new StoredDisk(
         target,
         name,
@@ -76,7 +76,7 @@ public record StoredDisk(
     return !erased.isEmpty()
         && (lastGoodMillis.isPresent() || !snapshots.expected().isEmpty())
         && erasures
-            .map(known -> known != erased.fingerprint())
+            .map(applied -> applied != erased.fingerprint())
             .orElseGet(() -> !erased.notBefore(lastGoodMillis.orElse(0L)).isEmpty());
   }
 

@@ -27,7 +27,7 @@ public record VerificationProgress(long beganMillis, int slice, Optional<Long> d
   /// Returns the exclusive end of the slices that must be read before the next backup.
   ///
   /// @param period the time until that backup
-  public int dueSlice(long nowMillis, Duration period) {
+  public int endOfDueSlices(long nowMillis, Duration period) {
     long elapsedMillis =
         Math.min(Math.abs(nowMillis - beganMillis), ROUND.toMillis()) + period.toMillis();
     return Math.clamp(elapsedMillis * SLICES / ROUND.toMillis(), slice + 1, SLICES);

@@ -64,7 +64,7 @@ public record EventHealth(Catalog catalog) {
     for (Subscription subscription : subscriptions) {
       var feed = new Feed(catalog, subscription.bucket());
       long behind =
-          feed.cursor(subscription.subscriber())
+          feed.cursor(subscription.feedSubscriberName())
               .map(cursor -> feed.head() - cursor.value())
               .orElse(0L);
       waiting += Math.min(behind, FeedEntry.CAPACITY);

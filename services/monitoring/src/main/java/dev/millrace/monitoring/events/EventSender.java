@@ -50,7 +50,7 @@ public final class EventSender {
   private final Duties duties;
 
   public EventSender(Catalog catalog, MasterKeys keys, Duties duties) {
-    this.duties = duties.over(catalog);
+    this.duties = duties.withCatalog(catalog);
     this.catalog = catalog;
     this.records = new Records(catalog);
     this.keys = keys;
@@ -108,7 +108,9 @@ public final class EventSender {
     if (feed.overflowed(cursor.value(), batch)) {
       records.change(
           Subscription.KIND.replace(
-              row, subscription.with(subscription.lost() + batch.missed(), subscription.failure())),
+              row,
+              subscription.withDeliveryStatus(
+                  subscription.lost() + batch.missed(), subscription.failure())),
           Feed.advance(cursor, cursor.value() + batch.missed()));
       LOG.error(
           "event=events-lost bucket={} target={} changes={}",
@@ -183,7 +185,9 @@ public final class EventSender {
           records
               .get(Subscription.KIND, subscription.key())
               .orElseThrow(EventSender::subscriptionRemovedError);
-      records.change(Subscription.KIND.replace(row, row.value().with(row.value().lost(), failure)));
+      records.change(
+          Subscription.KIND.replace(
+              row, row.value().withDeliveryStatus(row.value().lost(), failure)));
       LOG.info(
           "event=event-delivery-changed bucket={} target={} failure=\"{}\"",
           subscription.bucket(),
@@ -198,7 +202,7 @@ public final class EventSender {
   }
 
   private static Row<Long> cursor(Feed feed, Subscription subscription) {
-    return feed.cursor(subscription.subscriber())
+    return feed.cursor(subscription.feedSubscriberName())
         .orElseThrow(EventSender::subscriptionRemovedError);
   }
 

@@ -84,7 +84,7 @@ public final class StoredBucketEvents implements BucketEvents {
               for (Row<Subscription> row : records.all(Subscription.KIND, bucket.id() + "/")) {
                 if (!byTarget.containsKey(row.value().target())) {
                   changes.add(Subscription.KIND.delete(row));
-                  changes.add(feed.cancellation(row.value().subscriber()));
+                  changes.add(feed.changeToUnsubscribe(row.value().feedSubscriberName()));
                 }
               }
               byTarget.forEach((target, targetNotifications) -> {
@@ -92,10 +92,11 @@ public final class StoredBucketEvents implements BucketEvents {
                     new Subscription(
                         name, bucket.id(), target, targetNotifications, 0, Optional.empty());
                 changes.add(store(next));
-                changes.addAll(feed.subscription(next.subscriber()));
+                changes.addAll(feed.changesToSubscribe(next.feedSubscriberName()));
               });
               changes.add(
-                  audit.entry(caller, "set-bucket-notifications", name + " " + byTarget.keySet()));
+                  audit.entryAsChange(
+                      caller, "set-bucket-notifications", name + " " + byTarget.keySet()));
               records.change(changes);
               return changes;
             });
@@ -106,13 +107,14 @@ public final class StoredBucketEvents implements BucketEvents {
     return records
         .get(Subscription.KIND, next.key())
         .map(row ->
-            Subscription.KIND.replace(row, next.with(row.value().lost(), row.value().failure())))
+            Subscription.KIND.replace(
+                row, next.withDeliveryStatus(row.value().lost(), row.value().failure())))
         .orElseGet(() -> Subscription.KIND.create(next.key(), next));
   }
 
   private String requireTarget(String arn) {
     return records
-        .get(StoredTarget.KIND, StoredTarget.nameIn(arn))
+        .get(StoredTarget.KIND, StoredTarget.nameFromArn(arn))
         .map(Row::key)
         .orElseThrow(() ->
             MillraceException.invalid(

@@ -34,7 +34,7 @@ record StoredTarget(
     Optional<Boolean> formByArn) {
   static final Kind<StoredTarget> KIND =
       new Kind<>("event-target", StoredTarget.class, Kind.Access.GRANTS)
-          .since(FeatureFormat.INDEXES);
+          .sinceFormat(FeatureFormat.INDEXES);
   static final String NAME_REGEX = "\\w[\\w.-]{0,63}";
 
   private static final Pattern ARN =
@@ -45,7 +45,7 @@ record StoredTarget(
   }
 
   /// Returns the target name in an ARN, or an empty string if the ARN can't refer to a target.
-  static String nameIn(String arn) {
+  static String nameFromArn(String arn) {
     Matcher parts = ARN.matcher(arn);
     return parts.matches() ? parts.group(1) : "";
   }

@@ -31,7 +31,7 @@ record Subscription(
     return bucketId + "/" + target;
   }
 
-  String subscriber() {
+  String feedSubscriberName() {
     return "events-" + bucketId + "-" + target;
   }
 
@@ -42,14 +42,14 @@ record Subscription(
         .findFirst();
   }
 
-  Subscription with(long nowLost, Optional<String> lastFailure) {
+  Subscription withDeliveryStatus(long nowLost, Optional<String> lastFailure) {
     return new Subscription(bucket, bucketId, target, notifications, nowLost, lastFailure);
   }
 
   /// Removes this subscription and its backlog.
   void remove(Catalog catalog) {
     var feed = new Feed(catalog, bucket);
-    new Records(catalog).change(KIND.delete(key()), feed.cancellation(subscriber()));
+    new Records(catalog).change(KIND.delete(key()), feed.changeToUnsubscribe(feedSubscriberName()));
     feed.stopIfUnused();
   }
 }

@@ -94,10 +94,12 @@ public final class TargetAdmin {
                 .get(StoredTarget.KIND, name)
                 .map(row -> row.value().formByArn())
                 .orElseGet(() ->
-                    records.inForce(FeatureFormat.MOVES) ? Optional.of(true) : Optional.empty()));
+                    records.isFormatEnabled(FeatureFormat.MOVES)
+                        ? Optional.of(true)
+                        : Optional.empty()));
     records.change(
         StoredTarget.KIND.put(name, target),
-        audit.entry(caller, "set-event-target", name + " " + target.server()));
+        audit.entryAsChange(caller, "set-event-target", name + " " + target.server()));
     return find(name);
   }
 
@@ -132,10 +134,11 @@ public final class TargetAdmin {
     Subscription subscription = row.value();
     var feed = new Feed(catalog, subscription.bucket());
     long lastDroppedPosition = feed.head() - FeedEntry.CAPACITY;
-    feed.cursor(subscription.subscriber())
+    feed.cursor(subscription.feedSubscriberName())
         .filter(cursor -> cursor.value() < lastDroppedPosition)
         .ifPresent(cursor -> records.change(Feed.advance(cursor, lastDroppedPosition)));
-    records.change(Subscription.KIND.replace(row, subscription.with(0, subscription.failure())));
+    records.change(
+        Subscription.KIND.replace(row, subscription.withDeliveryStatus(0, subscription.failure())));
   }
 
   private void remove(Caller caller, RemoveEventTarget request) {
@@ -148,7 +151,7 @@ public final class TargetAdmin {
     }
     records.change(
         StoredTarget.KIND.delete(target.name()),
-        audit.entry(caller, "remove-event-target", target.name()));
+        audit.entryAsChange(caller, "remove-event-target", target.name()));
     subscriptions(target).forEach(row -> row.value().remove(catalog));
   }
 

@@ -27,7 +27,7 @@ public record KeyBackupConfirmations(
   record Confirmed(int keyNumber, boolean hidden) {}
 
   static final Kind<Confirmed> KIND =
-      new Kind<>("first-day", Confirmed.class, Kind.Access.NONE).since(FeatureFormat.INDEXES);
+      new Kind<>("first-day", Confirmed.class, Kind.Access.NONE).sinceFormat(FeatureFormat.INDEXES);
   private static final String KEY = "master-key";
 
   public static List<Kind<?>> kinds() {
@@ -59,6 +59,6 @@ public record KeyBackupConfirmations(
     }
     records.change(
         KIND.put(KEY, new Confirmed(request.keyNumber(), request.hideList())),
-        audit.entry(caller, "confirm-key-copy", "master key " + request.keyNumber()));
+        audit.entryAsChange(caller, "confirm-key-copy", "master key " + request.keyNumber()));
   }
 }

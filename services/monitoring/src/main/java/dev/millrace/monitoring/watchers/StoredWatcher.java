@@ -35,7 +35,8 @@ record StoredWatcher(
     Optional<Long> maxSilenceMillis,
     boolean exited) {
   static final Kind<StoredWatcher> KIND =
-      new Kind<>("watcher", StoredWatcher.class, Kind.Access.NONE).since(FeatureFormat.RELEASE_07);
+      new Kind<>("watcher", StoredWatcher.class, Kind.Access.NONE)
+          .sinceFormat(FeatureFormat.RELEASE_07);
 
   /// A watcher is stuck once its problems have lasted this long. It is slightly less than the five
   /// minutes between check-ins, so a problem counts when it is reported twice in a row.
@@ -55,7 +56,7 @@ record StoredWatcher(
     return problemsSinceMillis.filter(it -> seenMillis - it >= STUCK_AFTER.toMillis()).isPresent();
   }
 
-  boolean overdue(long nowMillis) {
+  boolean isCheckInOverdue(long nowMillis) {
     return nowMillis - seenMillis > OFFLINE_AFTER.toMillis();
   }
 }

@@ -165,14 +165,15 @@ public record WatcherHealth(Records records, Clock clock) {
       findings.add(
           new Finding(
               WatcherState.TOKEN_EXPIRING,
-              "has a token that expires within " + period(credential.get().expiresMillis() - now),
+              "has a token that expires within "
+                  + formatPeriod(credential.get().expiresMillis() - now),
               renew));
     }
     if (watcher.maxSilenceMillis().filter(it -> now - watcher.seenMillis() > it).isPresent()) {
       findings.add(
           new Finding(
               WatcherState.SILENT,
-              "hasn't checked in for more than " + period(watcher.maxSilenceMillis().get()),
+              "hasn't checked in for more than " + formatPeriod(watcher.maxSilenceMillis().get()),
               "check that the PC is on and connected, and that 'millrace sync --watch' is running"));
     }
     if (watcher.stuck()) {
@@ -190,7 +191,7 @@ public record WatcherHealth(Records records, Clock clock) {
   }
 
   /// Formats a period, rounded up to whole minutes, hours or days.
-  private static String period(long millis) {
+  private static String formatPeriod(long millis) {
     long minutes = Math.ceilDiv(millis, Duration.ofMinutes(1).toMillis());
     long hours = Math.ceilDiv(minutes, 60);
     if (hours > 72) {
@@ -202,7 +203,7 @@ public record WatcherHealth(Records records, Clock clock) {
   private Watcher describe(Assessment assessment) {
     StoredWatcher watcher = assessment.watcher();
     Source source = watcher.source();
-    boolean offline = watcher.exited() || watcher.overdue(clock.currentMillis());
+    boolean offline = watcher.exited() || watcher.isCheckInOverdue(clock.currentMillis());
     return new Watcher(
         source.id(),
         watcher.owner(),

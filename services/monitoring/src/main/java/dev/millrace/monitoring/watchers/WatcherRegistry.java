@@ -51,7 +51,8 @@ public record WatcherRegistry(
         (caller, report) -> Records.retry(() -> checkIn(caller, report)));
     handlers.add(
         WatcherOperations.LIST_WATCHERS,
-        (caller, _) -> new Watchers(new WatcherHealth(records, clock).list(visibleTo(caller))));
+        (caller, _) ->
+            new Watchers(new WatcherHealth(records, clock).list(visibleKeyPrefix(caller))));
     handlers.addAction(WatcherOperations.REMOVE_WATCHER, this::remove);
   }
 
@@ -76,7 +77,7 @@ public record WatcherRegistry(
       checkCount("", MAX_WATCHERS, "the server");
       records.change(
           StoredWatcher.KIND.create(key, next),
-          audit.entry(caller, "add-watcher", source.id() + " " + source.host()));
+          audit.entryAsChange(caller, "add-watcher", source.id() + " " + source.host()));
     }
   }
 
@@ -121,7 +122,7 @@ public record WatcherRegistry(
     // problem.
     long problemsSince =
         before
-            .filter(it -> it.stuck() || !it.overdue(now))
+            .filter(it -> it.stuck() || !it.isCheckInOverdue(now))
             .flatMap(StoredWatcher::problemsSinceMillis)
             .orElse(now);
     return new StoredWatcher(
@@ -179,7 +180,7 @@ public record WatcherRegistry(
 
   private void remove(Caller caller, WatcherId request) {
     Row<StoredWatcher> row =
-        records.stream(StoredWatcher.KIND, visibleTo(caller))
+        records.stream(StoredWatcher.KIND, visibleKeyPrefix(caller))
             .filter(it -> it.value().source().id().equals(request.id()))
             .findFirst()
             .orElseThrow(() ->
@@ -189,11 +190,12 @@ public record WatcherRegistry(
                         .formatted(Text.printable(request.id()))));
     records.change(
         StoredWatcher.KIND.delete(row.key()),
-        audit.entry(caller, "remove-watcher", request.id() + " " + row.value().source().host()));
+        audit.entryAsChange(
+            caller, "remove-watcher", request.id() + " " + row.value().source().host()));
   }
 
   /// Returns the key prefix of the records that a caller may see.
-  private static String visibleTo(Caller caller) {
+  private static String visibleKeyPrefix(Caller caller) {
     return caller.administrator() ? "" : caller.id() + "/";
   }
 }

@@ -39,7 +39,7 @@ final class StoredAlertSettingsTest {
 
   private void start(String master, AlertDestinations file) {
     masters.add(master);
-    settings.copyFile(master, file, masters::contains, audit);
+    settings.recordFileSettings(master, file, masters::contains, audit);
   }
 
   @Test

@@ -32,9 +32,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the audit log. An entry is either committed together with the change that it reports
-/// ([#entry]), or buffered and written within a second ([#record]), so a killed process loses its
-/// last second of buffered entries. [AuditChain] later moves the entries into the hash chain.
-/// Thread-safe.
+/// ([#entryAsChange]), or buffered and written within a second ([#record]), so a killed process
+/// loses its last second of buffered entries. [AuditChain] later moves the entries into the hash
+/// chain. Thread-safe.
 public final class Audit implements AutoCloseable {
 
   /// How many entries are buffered while the catalog is unavailable. Further entries are only
@@ -62,7 +62,7 @@ public final class Audit implements AutoCloseable {
 
   private record Action(String user, String address, Event event) {}
 
-  private static final int HOURLY_ACTS = 1_000;
+  private static final int MAX_REMEMBERED_HOURLY_ACTIONS = 1_000;
 
   /// A buffered entry. Identical events from the same caller are merged, and `count` says how many
   /// there were.
@@ -76,10 +76,10 @@ public final class Audit implements AutoCloseable {
   private final ReentrantLock writing = new ReentrantLock();
 
   /// The hour in which [#recordHourly] last recorded each combination of user, address and event.
-  private final LruMap<Action, Long> recordedHours = new LruMap<>(HOURLY_ACTS);
+  private final LruMap<Action, Long> recordedHours = new LruMap<>(MAX_REMEMBERED_HOURLY_ACTIONS);
 
   @GuardedBy("this")
-  private final Map<Action, RepeatedAction> waiting = new LinkedHashMap<>();
+  private final Map<Action, RepeatedAction> buffered = new LinkedHashMap<>();
 
   @GuardedBy("this")
   private final Map<String, Integer> refusals = new HashMap<>();
@@ -136,7 +136,7 @@ public final class Audit implements AutoCloseable {
   ///
   /// @param attempt the attempted action, such as `read`
   /// @param path `BUCKET/KEY`
-  public synchronized void refused(Caller caller, String attempt, String path) {
+  public synchronized void recordDenial(Caller caller, String attempt, String path) {
     long hour = TimeUnit.MILLISECONDS.toHours(clock.currentMillis());
     if (hour != refusalsHour) {
       refusalsHour = hour;
@@ -150,7 +150,7 @@ public final class Audit implements AutoCloseable {
   }
 
   /// Returns an entry as a record change, to be committed together with the change that it reports.
-  public RecordChange entry(Caller caller, String action, String subject) {
+  public RecordChange entryAsChange(Caller caller, String action, String subject) {
     return batch(List.of(newEntry(caller, Event.of(action, subject))));
   }
 
@@ -161,10 +161,10 @@ public final class Audit implements AutoCloseable {
 
   private synchronized void add(RepeatedAction repeatedAction) {
     Action action =
-        (waiting.size() < MAX_BUFFERED_ENTRIES || waiting.containsKey(repeatedAction.action))
+        (buffered.size() < MAX_BUFFERED_ENTRIES || buffered.containsKey(repeatedAction.action))
             ? repeatedAction.action
             : new Action("", "", Event.of("entries-lost", "the catalog did not take them"));
-    waiting.merge(
+    buffered.merge(
         action,
         new RepeatedAction(action, repeatedAction.firstMillis, repeatedAction.count),
         (a, b) ->
@@ -196,8 +196,8 @@ public final class Audit implements AutoCloseable {
   }
 
   private synchronized Deque<RepeatedAction> take() {
-    Deque<RepeatedAction> entries = new ArrayDeque<>(waiting.values());
-    waiting.clear();
+    Deque<RepeatedAction> entries = new ArrayDeque<>(buffered.values());
+    buffered.clear();
     return entries;
   }
 

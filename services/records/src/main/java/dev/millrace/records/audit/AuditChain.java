@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class AuditChain {
   /// The number of batches handled per catalog command. This many fit even if all have the maximum
   /// size.
-  static final int STEP_BATCHES = 25;
+  static final int MAX_BATCHES_PER_COMMAND = 25;
 
   /// The two ends of the chain, stored under the empty key.
   ///
@@ -80,7 +80,7 @@ public final class AuditChain {
       entries +=
           Records.retrying(() -> {
             Page<Row<Audit.Batch>> page =
-                records.list(Audit.BATCHES, "", cursors.getFirst(), STEP_BATCHES);
+                records.list(Audit.BATCHES, "", cursors.getFirst(), MAX_BATCHES_PER_COMMAND);
             if (!page.entries().isEmpty()) {
               records.requireFormat(FeatureFormat.INDEXES);
             }
@@ -135,7 +135,9 @@ public final class AuditChain {
     long deleted = ends.deleted;
     // A missing block counts as deleted only if a later block has expired too. Otherwise it stays
     // within the chain's range, so that verification still detects the gap.
-    for (long next = deleted + 1; next <= ends.last && changes.size() < STEP_BATCHES; next++) {
+    for (long next = deleted + 1;
+        next <= ends.last && changes.size() < MAX_BATCHES_PER_COMMAND;
+        next++) {
       Optional<Row<Block>> block = records.get(Block.KIND, Block.keyOf(next));
       if (block.isPresent()) {
         List<AuditEntry> all = block.get().value().entries();

@@ -22,7 +22,8 @@ import java.util.Optional;
 public final class AuditExpiry {
   /// The kind of the retention rule, which is a single record stored under the empty key.
   static final Kind<AuditRule> RULE =
-      new Kind<>("audit-rule", AuditRule.class, Kind.Access.NONE).since(FeatureFormat.INDEXES);
+      new Kind<>("audit-rule", AuditRule.class, Kind.Access.NONE)
+          .sinceFormat(FeatureFormat.INDEXES);
 
   private static final Caller BY_RULE = new Caller("", "(rule)", Role.USER, false, List.of(), "");
 
@@ -48,7 +49,7 @@ public final class AuditExpiry {
 
   /// Adds any new entries to the hash chain, and deletes those that are older than the retention
   /// rule allows.
-  public Pruned step() {
+  public Pruned applyRetentionRule() {
     var _ = chain.tryToExtend();
     return rule()
         .keepMillis()
@@ -66,8 +67,9 @@ public final class AuditExpiry {
           "audit retention period: it must be greater than zero: use a value such as 365d");
     }
     String keep = rule.keepMillis().map(it -> Duration.ofMillis(it).toString()).orElse("forever");
-    records.change(RULE.put("", rule), audit.entry(caller, "set-audit-rule", "keep=" + keep));
-    return step();
+    records.change(
+        RULE.put("", rule), audit.entryAsChange(caller, "set-audit-rule", "keep=" + keep));
+    return applyRetentionRule();
   }
 
   private Pruned prune(Caller caller, long beforeMillis) {
@@ -75,7 +77,7 @@ public final class AuditExpiry {
     long count = deleteBatches(beforeMillis) + chain.deleteBefore(beforeMillis);
     if (count > 0 || caller.signedIn()) {
       records.change(
-          audit.entry(
+          audit.entryAsChange(
               caller,
               "prune-audit",
               count + " entries before " + Instant.ofEpochMilli(beforeMillis)));
@@ -88,7 +90,7 @@ public final class AuditExpiry {
     long count = 0;
     Page<Row<Audit.Batch>> page;
     do {
-      page = records.list(Audit.BATCHES, "", newer, AuditChain.STEP_BATCHES);
+      page = records.list(Audit.BATCHES, "", newer, AuditChain.MAX_BATCHES_PER_COMMAND);
       if (!page.entries().isEmpty()) {
         records.change(
             page.entries().stream().map(row -> Audit.BATCHES.delete(row.key())).toList());

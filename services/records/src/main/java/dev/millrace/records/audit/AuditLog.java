@@ -31,13 +31,13 @@ final class AuditLog {
   }
 
   /// Flushes buffered entries, and returns the cursor from which to read the newest entry.
-  String start() {
+  String startCursor() {
     audit.flush();
     return new AuditChain(records).tryToExtend() ? IN_CHAIN : "";
   }
 
   /// Returns the next, older parts after a cursor, or an empty list at the end of the log.
-  List<Part> after(String cursor) {
+  List<Part> partsAfter(String cursor) {
     if (cursor.startsWith(IN_CHAIN)) {
       return rows(Block.KIND, cursor.substring(IN_CHAIN.length()))
           .map(row ->
@@ -51,10 +51,13 @@ final class AuditLog {
         rows(Audit.BATCHES, cursor)
             .map(row -> new Part(row.key(), Long.MAX_VALUE, row.value().entries().reversed()))
             .toList();
-    return batches.isEmpty() ? after(IN_CHAIN) : batches;
+    return batches.isEmpty() ? partsAfter(IN_CHAIN) : batches;
   }
 
   private <T extends Record> Stream<Row<T>> rows(Kind<T> kind, String after) {
-    return records.list(kind, "", Optional.of(after), AuditChain.STEP_BATCHES).entries().stream();
+    return records
+        .list(kind, "", Optional.of(after), AuditChain.MAX_BATCHES_PER_COMMAND)
+        .entries()
+        .stream();
   }
 }

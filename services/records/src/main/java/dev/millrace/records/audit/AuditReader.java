@@ -59,12 +59,12 @@ public final class AuditReader {
         request.limit() > 0 ? Math.min(request.limit(), Limits.PAGE_ENTRIES) : Limits.PAGE_ENTRIES;
     long since = request.sinceMillis().orElse(0L);
     long until = request.untilMillis().orElse(Long.MAX_VALUE);
-    String cursor = request.after().orElseGet(log::start);
+    String cursor = request.after().orElseGet(log::startCursor);
     Optional<FileAuditFilter> auditFilter =
         request.file().map(file -> trace(file, request.after().isPresent()));
     List<AuditEntry> found = new ArrayList<>();
     for (int step = 0; step < MAX_PAGES_PER_REQUEST; step++) {
-      List<AuditLog.Part> parts = log.after(cursor);
+      List<AuditLog.Part> parts = log.partsAfter(cursor);
       if (parts.isEmpty()) {
         return page(found, Optional.empty());
       }

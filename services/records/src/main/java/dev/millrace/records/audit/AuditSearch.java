@@ -37,7 +37,7 @@ public final class AuditSearch {
   }
 
   /// Finds a matching entry in the blocks around a time, nearest block first.
-  public Optional<AuditEntry> near(long millis, Predicate<AuditEntry> matches) {
+  public Optional<AuditEntry> findNear(long millis, Predicate<AuditEntry> matches) {
     long start = firstBlockFrom(millis);
     boolean[] sideExhausted = new boolean[2];
     for (int step = 0; step < 2 * MAX_BLOCKS_PER_SIDE; step++) {

@@ -54,13 +54,13 @@ public record Event(
         Optional.empty());
   }
 
-  /// Returns the event for restoring an earlier version, which creates the new version `made`.
-  public static Event restore(ObjectRef earlier, ObjectRef made) {
+  /// Returns the event for restoring an earlier version, which creates the new version `created`.
+  public static Event restore(ObjectRef earlier, ObjectRef created) {
     return new Event(
         "restore",
         earlier.toString(),
         List.of(earlier.toString()),
-        Optional.of(made.toString()),
+        Optional.of(created.toString()),
         Optional.empty());
   }
 

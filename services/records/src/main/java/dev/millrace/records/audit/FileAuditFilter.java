@@ -103,12 +103,12 @@ final class FileAuditFilter {
     var auditFilter = new FileAuditFilter(file, versions);
     Stream.of(file, auditFilter.folder).distinct().forEach(auditFilter.otherNames::follow);
     Deque<String> derivations = new ArrayDeque<>();
-    List<AuditLog.Part> newest = log.after(log.start());
+    List<AuditLog.Part> newest = log.partsAfter(log.startCursor());
     List<AuditLog.Part> parts = newest;
     entries(newest).forEach(auditFilter::followBack);
     while (!parts.isEmpty()) {
       String cursor = parts.getLast().cursor();
-      parts = log.after(cursor);
+      parts = log.partsAfter(cursor);
       List<AuditEntry> found = entries(parts);
       found.forEach(auditFilter::followBack);
       if (!found.isEmpty()) {
@@ -116,7 +116,7 @@ final class FileAuditFilter {
       }
     }
     derivations.forEach(
-        cursor -> entries(log.after(cursor)).reversed().forEach(auditFilter::followForward));
+        cursor -> entries(log.partsAfter(cursor)).reversed().forEach(auditFilter::followForward));
     entries(newest).reversed().forEach(auditFilter::followForward);
     return auditFilter;
   }
@@ -169,13 +169,14 @@ final class FileAuditFilter {
       }
       if (job.map(id -> jobOutputs.mayBeAnalysis(JobId.parse(id)))
           .orElse(target.path.endsWith("/report.json"))) {
-        noteFigures(target.path, entry.timeMillis());
+        noteFolderStatistics(target.path, entry.timeMillis());
       }
     }
   }
 
   private void followJob(String job, AuditEntry entry, Name target, Alias alias) {
-    Optional<List<String>> own = jobOutputs.of(JobId.parse(job), Set.copyOf(sourcesIn(entry)));
+    Optional<List<String>> own =
+        jobOutputs.derivedFrom(JobId.parse(job), Set.copyOf(sourcesIn(entry)));
     if (own.isEmpty()) {
       derivedOutputsByJob.remove(job);
       noteOutput(job, target, alias);
@@ -196,11 +197,11 @@ final class FileAuditFilter {
 
   /// Records that every folder above an analysis result reveals that result's statistics, through
   /// the folder's list of analyses and its summary files.
-  private void noteFigures(String result, long millis) {
+  private void noteFolderStatistics(String result, long millis) {
     withFolders(result).forEach(path -> analysed.merge(path + "/", millis, Math::min));
   }
 
-  private Optional<String> figuresIn(String folder, AuditEntry entry) {
+  private Optional<String> viaFolderStatistics(String folder, AuditEntry entry) {
     return Optional.ofNullable(analysed.get(folder))
         .filter(millis -> millis <= entry.timeMillis())
         .map(_ -> "the figures of a folder with its analysis");
@@ -218,7 +219,7 @@ final class FileAuditFilter {
         new Name(span.path(), Optional.empty()),
         new Alias(span.via(), span.fromMillis(), span.toMillis(), Optional.empty()));
     if (span.path().endsWith("/report.json")) {
-      noteFigures(span.path(), span.fromMillis());
+      noteFolderStatistics(span.path(), span.fromMillis());
     }
   }
 
@@ -266,7 +267,7 @@ final class FileAuditFilter {
       return Stream.concat(entry.target().stream(), entry.sources().stream())
           .flatMap(it ->
               viaNameOrFolder(it, entry)
-                  .or(() -> otherNames.viaFolder(it, entry.timeMillis()))
+                  .or(() -> otherNames.relationInFolder(it, entry.timeMillis()))
                   .stream())
           .min(Comparator.naturalOrder());
     }
@@ -287,7 +288,7 @@ final class FileAuditFilter {
     } else if (ON_FILE.matcher(entry.action()).matches()) {
       byName = viaNameOrFolder(subject, entry);
     } else if (entry.action().equals("list-figures")) {
-      byName = mentions(entry) ? Optional.of("") : figuresIn(subject, entry);
+      byName = mentions(entry) ? Optional.of("") : viaFolderStatistics(subject, entry);
     } else {
       byName = mentions(entry) ? Optional.of("") : relation(subject, entry);
     }
@@ -320,7 +321,7 @@ final class FileAuditFilter {
     }
     Optional<String> via = alias(copies, name.path, name, entry);
     if (via.isEmpty() && !entry.action().equals("put") && SUMMARY.matcher(name.path).matches()) {
-      via = figuresIn(KeyPaths.parent(name.path), entry);
+      via = viaFolderStatistics(KeyPaths.parent(name.path), entry);
       if (via.isPresent() && isOutputOfJob(entry)) {
         via = Optional.empty();
       }

@@ -52,7 +52,7 @@ final class FileNameHistory {
   void follow(String path) {
     scope(path)
         .ifPresent(scope -> {
-          arriving(scope).forEach(this::followBack);
+          movesTo(scope).forEach(this::followBack);
           movesFrom(scope).forEach(move -> followForward(move, "a later name"));
         });
   }
@@ -79,8 +79,8 @@ final class FileNameHistory {
   /// Finds the earlier names of the file that was at `path` at time `millis`.
   void followBack(String path, long millis) {
     scope(path)
-        .flatMap(name ->
-            arriving(name).filter(it -> it.timeMillis() <= millis).reduce((_, last) -> last))
+        .flatMap(
+            name -> movesTo(name).filter(it -> it.timeMillis() <= millis).reduce((_, last) -> last))
         .ifPresent(this::followBack);
   }
 
@@ -90,19 +90,19 @@ final class FileNameHistory {
       if (followedBack.add(move)) {
         // If a file was moved away from this name earlier, the name belonged to that file until
         // then.
-        Optional<MoveRecord> freed =
+        Optional<MoveRecord> previousMoveAway =
             movesFrom(move.from())
                 .filter(it -> it.sequence() < move.sequence() && !sameCommit(it, move))
                 .reduce((_, later) -> later);
         addSpan(
             move.from(),
             "an earlier name",
-            freed.map(it -> it.timeMillis() + 1).orElse(0L),
+            previousMoveAway.map(it -> it.timeMillis() + 1).orElse(0L),
             move.timeMillis());
-        arriving(move.from())
+        movesTo(move.from())
             .filter(it ->
                 it.sequence() < move.sequence()
-                    && it.sequence() > freed.map(MoveRecord::sequence).orElse(0L))
+                    && it.sequence() > previousMoveAway.map(MoveRecord::sequence).orElse(0L))
             .forEach(moves::push);
       }
     }
@@ -134,7 +134,7 @@ final class FileNameHistory {
 
   /// If one of the traced files was in this folder at this time, returns how that name relates to
   /// the file.
-  Optional<String> viaFolder(String folder, long millis) {
+  Optional<String> relationInFolder(String folder, long millis) {
     return spans.tailMap(folder).entrySet().stream()
         .takeWhile(it -> folder.endsWith("/") && it.getKey().startsWith(folder))
         .flatMap(it -> it.getValue().stream())
@@ -159,7 +159,7 @@ final class FileNameHistory {
     return MoveRecord.movesFrom(catalog::query, scope).filter(MoveRecord::whole);
   }
 
-  private Stream<MoveRecord> arriving(KeyScope scope) {
+  private Stream<MoveRecord> movesTo(KeyScope scope) {
     return MoveRecord.arriving(catalog::query, scope).filter(MoveRecord::whole);
   }
 }

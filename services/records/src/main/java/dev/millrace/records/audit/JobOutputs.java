@@ -30,7 +30,7 @@ final class JobOutputs {
   /// from the inputs.
   ///
   /// @param inputs the input versions, written as they are in the audit log
-  Optional<List<String>> of(JobId job, Set<String> inputs) {
+  Optional<List<String>> derivedFrom(JobId job, Set<String> inputs) {
     return spec(job)
         .filter(spec -> spec.program().settings().each())
         .filter(spec ->
@@ -54,7 +54,7 @@ final class JobOutputs {
 
   private Optional<JobSpec> spec(JobId job) {
     if (!last.equals(Optional.of(job))) {
-      lastSpec = versions.computedBy(job);
+      lastSpec = versions.specOfOriginalJob(job);
       last = Optional.of(job);
     }
     return lastSpec;

@@ -62,7 +62,7 @@ public final class Feed {
   /// existing subscriber keeps its cursor.
   ///
   /// @throws MillraceException UNSUPPORTED until the cluster's upgrade is finished
-  public List<RecordChange> subscription(String subscriber) {
+  public List<RecordChange> changesToSubscribe(String subscriber) {
     records.requireFormat(FeatureFormat.INDEXES);
     return cursor(subscriber).isPresent()
         ? List.of(enabling())
@@ -92,18 +92,18 @@ public final class Feed {
         .forEach(row -> new Feed(catalog, new BucketName(row.key())).stopIfUnused());
   }
 
-  static boolean anyIn(Catalog catalog) {
+  static boolean anyEnabled(Catalog catalog) {
     return new Records(catalog).any(ENABLED, "");
   }
 
   /// Removes a cursor. After the last one, the catalog stops writing entries.
   public void unsubscribe(String subscriber) {
-    records.change(cancellation(subscriber));
+    records.change(changeToUnsubscribe(subscriber));
     stopIfUnused();
   }
 
   /// Returns the change that removes a cursor. Call [#stopIfUnused] after committing it.
-  public RecordChange cancellation(String subscriber) {
+  public RecordChange changeToUnsubscribe(String subscriber) {
     return CURSORS.delete(key(subscriber));
   }
 

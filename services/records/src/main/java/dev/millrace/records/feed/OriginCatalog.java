@@ -38,7 +38,7 @@ public final class OriginCatalog implements Catalog {
   private boolean hasFeed() {
     // During an upgrade, the masters may still run a release that can't store the records that
     // feeds use. No feed exists in that case.
-    return Failures.emptyOn(ErrorCode.UNSUPPORTED, () -> anyFeed.get(catalog, Feed::anyIn))
+    return Failures.emptyOn(ErrorCode.UNSUPPORTED, () -> anyFeed.get(catalog, Feed::anyEnabled))
         .orElse(false);
   }
 

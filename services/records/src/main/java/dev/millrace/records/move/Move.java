@@ -43,7 +43,7 @@ public record Move(
 
   /// Returns the new name of a file or folder, or empty if it doesn't move. A bucket never moves,
   /// even if all its files leave it.
-  public Optional<KeyScope> target(KeyScope name) {
+  public Optional<KeyScope> newNameOf(KeyScope name) {
     return renames.stream()
         .filter(rename -> !name.path().isEmpty() && rename.from().covers(name))
         .findFirst()
@@ -51,16 +51,16 @@ public record Move(
   }
 
   /// Whether a file stays where it is because it or its destination changed after the preview.
-  public boolean changed(UncheckedVersionLookup versions, KeyScope from, KeyScope to) {
+  public boolean changedSincePreview(UncheckedVersionLookup versions, KeyScope from, KeyScope to) {
     return versions.changedSince(from, cutoff) || versions.changedSince(to, cutoff);
   }
 
-  /// Returns this move without the individually named files that have [#changed]. Results derived
-  /// from those files stay too.
+  /// Returns this move without the individually named files that have [#changedSincePreview].
+  /// Results derived from those files stay too.
   public Move withoutChangedFiles(UncheckedVersionLookup versions) {
     return new Move(
         caller,
-        renames.stream().filter(it -> !changed(versions, it.from(), it.to())).toList(),
+        renames.stream().filter(it -> !changedSincePreview(versions, it.from(), it.to())).toList(),
         leaveRights,
         skips,
         cutoff);

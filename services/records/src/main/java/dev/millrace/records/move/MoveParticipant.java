@@ -23,13 +23,13 @@ public interface MoveParticipant {
   /// Returns renames for the files that the store has derived from the moved files. These move
   /// along regardless of the caller's permissions. The method is then called again with those
   /// renames, to find files derived from them in turn.
-  default Stream<Renamed> derived(Move move) {
+  default Stream<Renamed> derivedRenames(Move move) {
     return Stream.empty();
   }
 
   /// The further moves that the store will make as a result of this one. The plan includes their
   /// effects too.
-  default Stream<Move> consequences(Move move) {
+  default Stream<Move> triggeredMoves(Move move) {
     return Stream.empty();
   }
 
@@ -44,7 +44,7 @@ public interface MoveParticipant {
 
   /// Returns the changes to commit together with a batch of keys. It is called again if a condition
   /// fails, and with fewer keys if the changes don't fit into one command.
-  default List<RecordChange> follow(Move move, List<MovedKey> keys) {
+  default List<RecordChange> changesForBatch(Move move, List<MovedKey> keys) {
     return List.of();
   }
 

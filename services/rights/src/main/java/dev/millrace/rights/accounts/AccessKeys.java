@@ -62,7 +62,7 @@ final class AccessKeys {
     handlers.add(
         AccessKeyOperations.LIST,
         (caller, request) -> {
-          Account account = named(caller, request.user()).value();
+          Account account = requireOwnAccountOrAdmin(caller, request.user()).value();
           return new AccessKeyOperations.AccessKeys(
               list(account), endpoint.get(), keysRevokedByRestore(Optional.of(account)));
         });
@@ -103,10 +103,10 @@ final class AccessKeys {
                         kindOf(id).equals(StoredKey.TEMPORARY)
                             ? key.sessionToken(parts.keys())
                             : "")))
-        .orElseThrow(AccessKeys::unknown);
+        .orElseThrow(AccessKeys::unknownKeyError);
   }
 
-  static MillraceException unknown() {
+  static MillraceException unknownKeyError() {
     return new MillraceException(
         ErrorCode.UNAUTHENTICATED,
         "access key: it is unknown, expired or revoked, or its account is disabled or suspended: create one with 'millrace users key NAME'");
@@ -135,9 +135,9 @@ final class AccessKeys {
   }
 
   /// Returns the changes that revoke all of an account's keys.
-  static List<RecordChange> endAll(Records records, Account account) {
+  static List<RecordChange> changesToRevokeAll(Records records, Account account) {
     return Stream.concat(
-            of(records, StoredKey.PERMANENT, account)
+            keysOf(records, StoredKey.PERMANENT, account)
                 .map(row -> StoredKey.PERMANENT.delete(row.key())),
             RevokedKeys.changesToForget(records, account, _ -> true).stream())
         .toList();
@@ -149,8 +149,8 @@ final class AccessKeys {
 
   private List<AccessKey> list(Account account) {
     return Stream.of(StoredKey.PERMANENT, StoredKey.TEMPORARY)
-        .flatMap(
-            kind -> of(records, kind, account).filter(row -> valid(row.value())).limit(MAX_KEYS))
+        .flatMap(kind ->
+            keysOf(records, kind, account).filter(row -> valid(row.value())).limit(MAX_KEYS))
         .map(AccessKeys::view)
         .sorted(Comparator.comparingLong(AccessKey::createdMillis).reversed())
         .toList();
@@ -193,17 +193,17 @@ final class AccessKeys {
   /// @throws MillraceException RECORD_EXISTS if the id belongs to another account
   List<RecordChange> changesToSetKey(Caller caller, Account account, ChosenKey requested) {
     validate(requested);
-    requested.key().policy().ifPresent(policies::checkOfKey);
+    requested.key().policy().ifPresent(policies::validateKeyPolicy);
     String id = requested.accessKey();
     StoredKey key =
         StoredKey.of(
             parts, account, requested.key(), Optional.of(requested.secretKey()), Optional.empty());
     Optional<Row<StoredKey>> before = findPermanentKey(id);
-    Optional<StoredKey> present = before.map(Row::value).filter(this::valid);
-    if (present.filter(it -> !it.account().equals(account.id())).isPresent()) {
-      throw taken(id, present.get());
+    Optional<StoredKey> existing = before.map(Row::value).filter(this::valid);
+    if (existing.filter(it -> !it.account().equals(account.id())).isPresent()) {
+      throw idTakenError(id, existing.get());
     }
-    return present.filter(it -> same(it, key) && it.label().equals(key.label())).isPresent()
+    return existing.filter(it -> same(it, key) && it.label().equals(key.label())).isPresent()
         ? List.of()
         : changesToStoreKey(caller, account, id, key, before);
   }
@@ -214,14 +214,16 @@ final class AccessKeys {
     changes.addAll(
         RevokedKeys.changesToForget(records, account, ended -> ended.accessKey().equals(id)));
     changes.add(StoredKey.PERMANENT.put(id, key).expecting(before.map(Row::revision).orElse(0L)));
-    changes.add(parts.audit().entry(caller, "create-access-key", key.user() + " " + id));
+    changes.add(parts.audit().entryAsChange(caller, "create-access-key", key.user() + " " + id));
     return changes;
   }
 
   List<RecordChange> changesToRevokeKey(Caller caller, Row<StoredKey> key) {
     return List.of(
         StoredKey.PERMANENT.delete(key),
-        parts.audit().entry(caller, "revoke-access-key", key.value().user() + " " + key.key()));
+        parts
+            .audit()
+            .entryAsChange(caller, "revoke-access-key", key.value().user() + " " + key.key()));
   }
 
   Optional<Row<StoredKey>> findPermanentKey(String id) {
@@ -229,7 +231,7 @@ final class AccessKeys {
   }
 
   /// Finds the administrator who owns the key with this id, provided that the key is unrestricted.
-  Optional<Row<Account>> administratorWith(String id) {
+  Optional<Row<Account>> administratorWithUnrestrictedKey(String id) {
     return stored(id)
         .filter(key -> !key.limited())
         .flatMap(key -> records.get(Account.KIND, key.account()))
@@ -244,9 +246,9 @@ final class AccessKeys {
       Optional<StoredKey.Parent> parent,
       String endpoint) {
     limits.check(terms.lifeMillis(), terms.limit());
-    terms.policy().ifPresent(policies::checkOfKey);
+    terms.policy().ifPresent(policies::validateKeyPolicy);
     return Records.retrying(() -> {
-      Row<Account> row = named(caller, terms.user());
+      Row<Account> row = requireOwnAccountOrAdmin(caller, terms.user());
       StoredKey key = StoredKey.of(parts, row.value(), terms, secret, parent);
       if (key.limited() || secret.isPresent()) {
         records.requireFormat(FeatureFormat.INDEXES);
@@ -257,7 +259,7 @@ final class AccessKeys {
         changes.add(Account.KIND.replace(row, row.value()));
         records.change(changes);
       } else if (!same(before.get().value(), key)) {
-        throw taken(id, before.get().value());
+        throw idTakenError(id, before.get().value());
       }
       return new IssuedAccessKey(id, key.secret(parts.keys()), endpoint, key.user());
     });
@@ -275,7 +277,7 @@ final class AccessKeys {
     return terms.apply(before).equals(terms.apply(requested));
   }
 
-  private static MillraceException taken(String id, StoredKey before) {
+  private static MillraceException idTakenError(String id, StoredKey before) {
     return new MillraceException(
         ErrorCode.RECORD_EXISTS,
         "access key '%s': it exists with another account, secret or limit: choose another id, or run 'millrace users revoke-key %s %s'"
@@ -286,7 +288,9 @@ final class AccessKeys {
   /// TOO_LARGE if too many keys remain.
   private List<RecordChange> deleteExpiredAndCheckLimit(Account account, String newId) {
     List<Row<StoredKey>> others =
-        of(records, StoredKey.PERMANENT, account).filter(row -> !row.key().equals(newId)).toList();
+        keysOf(records, StoredKey.PERMANENT, account)
+            .filter(row -> !row.key().equals(newId))
+            .toList();
     List<RecordChange> expired =
         others.stream()
             .filter(row -> !valid(row.value()))
@@ -302,7 +306,7 @@ final class AccessKeys {
   }
 
   private void revoke(Caller caller, RevokeKey request) {
-    Account account = named(caller, request.user()).value();
+    Account account = requireOwnAccountOrAdmin(caller, request.user()).value();
     String id = request.accessKey();
     List<RecordChange> changes =
         new ArrayList<>(
@@ -316,15 +320,17 @@ final class AccessKeys {
           "access key '%s': no such key: run 'millrace users keys %s' to list them"
               .formatted(Text.printable(id), account.name()));
     }
-    changes.add(parts.audit().entry(caller, "revoke-access-key", account.name() + " " + id));
+    changes.add(
+        parts.audit().entryAsChange(caller, "revoke-access-key", account.name() + " " + id));
     records.change(changes);
   }
 
-  private Row<Account> named(Caller caller, Optional<String> user) {
-    return accountLookup.named(caller, user, "access keys");
+  private Row<Account> requireOwnAccountOrAdmin(Caller caller, Optional<String> user) {
+    return accountLookup.requireOwnAccountOrAdmin(caller, user, "access keys");
   }
 
-  private static Stream<Row<StoredKey>> of(Records records, Kind<StoredKey> kind, Account account) {
+  private static Stream<Row<StoredKey>> keysOf(
+      Records records, Kind<StoredKey> kind, Account account) {
     return records.stream(kind, "").filter(row -> row.value().account().equals(account.id()));
   }
 

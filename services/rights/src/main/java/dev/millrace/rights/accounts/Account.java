@@ -32,7 +32,7 @@ record Account(
   record Name(String id) {
     static final Kind<Name> KIND = new Kind<>("user-name", Name.class, Kind.Access.ACCOUNTS);
 
-    /// The index that maps an account's [#alias] to its id.
+    /// The index that maps an account's [#signInKey] to its id.
     static final Kind<Name> ALIAS = new Kind<>("user-alias", Name.class, Kind.Access.ACCOUNTS);
   }
 
@@ -71,7 +71,7 @@ record Account(
 
   /// Whether this is an administrator who can still sign in while the directory or provider is
   /// down.
-  boolean localAdministrator() {
+  boolean isLocalAdministrator() {
     return enabled && role == Role.ADMINISTRATOR && passwordHash.isPresent();
   }
 
@@ -79,13 +79,17 @@ record Account(
   boolean hasSameSignInAs(Account other) {
     return passwordHash.equals(other.passwordHash)
         && hasSecondFactor() == other.hasSecondFactor()
-        && external.map(ExternalLink::alias).equals(other.external.map(ExternalLink::alias));
+        && external
+            .map(ExternalLink::signInKey)
+            .equals(other.external.map(ExternalLink::signInKey));
   }
 
   /// The secondary key by which a sign-in finds this account: its external identity, or a local
   /// account's e-mail address.
-  Optional<String> alias() {
-    return external.map(ExternalLink::alias).or(() -> email.map(Profiles::folded));
+  Optional<String> signInKey() {
+    return external
+        .map(ExternalLink::signInKey)
+        .or(() -> email.map(Profiles::normalizeForComparison));
   }
 
   Account with(Role newRole, boolean newEnabled, boolean commands) {

@@ -36,7 +36,7 @@ record AccountLinks(
               .formatted(name));
     }
     if (accountLookup.accounts().stream()
-        .filter(Account::localAdministrator)
+        .filter(Account::isLocalAdministrator)
         .map(Account::name)
         .toList()
         .equals(List.of(name))) {
@@ -55,7 +55,7 @@ record AccountLinks(
   }
 
   private AccountOperations.Users moveIssuer(Caller caller, MoveIssuer request) {
-    String old = OpenIdProvider.normalIssuer(request.oldIssuer());
+    String old = OpenIdProvider.normalizeIssuer(request.oldIssuer());
     String issuer = issuer();
     List<User> moved = new ArrayList<>();
     for (Account account : accountLookup.accounts()) {

@@ -65,17 +65,17 @@ final class AccountLookup {
 
   /// The account with this name or e-mail address, in any letter case.
   Optional<Account> bySignInName(String typed) {
-    String name = Profiles.folded(typed);
-    return (name.contains("@") ? byAlias(name) : find(name)).map(Row::value);
+    String name = Profiles.normalizeForComparison(typed);
+    return (name.contains("@") ? bySignInKey(name) : find(name)).map(Row::value);
   }
 
-  /// Finds an account by its secondary sign-in key ([Account#alias]): its external identity, or a
-  /// local account's e-mail address.
-  Optional<Row<Account>> byAlias(String alias) {
+  /// Finds an account by its secondary sign-in key ([Account#signInKey]): its external identity, or
+  /// a local account's e-mail address.
+  Optional<Row<Account>> bySignInKey(String alias) {
     return records
         .get(Account.Name.ALIAS, alias)
         .flatMap(row -> records.get(Account.KIND, row.value().id()))
-        .filter(row -> row.value().alias().equals(Optional.of(alias)));
+        .filter(row -> row.value().signInKey().equals(Optional.of(alias)));
   }
 
   Row<Account> account(String name) {
@@ -87,16 +87,16 @@ final class AccountLookup {
   /// has no account, and must specify `user`.
   ///
   /// @param what the things being requested, in the plural, for the error message
-  Row<Account> named(Caller caller, Optional<String> user, String what) {
+  Row<Account> requireOwnAccountOrAdmin(Caller caller, Optional<String> user, String what) {
     if (user.isEmpty() && caller.home()) {
       throw MillraceException.invalid(
           "user: the home's token doesn't belong to an account: specify a user");
     }
-    Optional<Row<Account>> own =
+    Optional<Row<Account>> callerAccount =
         records
             .get(Account.KIND, caller.id())
             .filter(row -> user.map(row.value().name()::equals).orElse(true));
-    return own.orElseGet(() -> {
+    return callerAccount.orElseGet(() -> {
       Permission.ADMINISTRATOR.check(caller, what + " of another account");
       return account(user.orElse(""));
     });
@@ -130,10 +130,10 @@ final class AccountLookup {
   /// Builds a `Caller`, the identity and permissions with which requests run, from an account's
   /// current state. Returns empty if the account is disabled, suspended or removed.
   Optional<Caller> caller(String id, String credential) {
-    return withoutShares(id, credential)
-        .map(own ->
-            own.withGrants(
-                Stream.concat(own.grants().stream(), sharedGrantsOf.apply(id).stream()).toList()));
+    return callerWithoutShares(id, credential)
+        .map(base ->
+            base.withGrants(
+                Stream.concat(base.grants().stream(), sharedGrantsOf.apply(id).stream()).toList()));
   }
 
   void includeShares(Function<String, List<Grant>> grants) {
@@ -143,7 +143,7 @@ final class AccountLookup {
   /// Builds a `Caller` with the permissions of an account and its groups, but without access to
   /// what others have shared with it. Returns empty if the account is disabled, suspended or
   /// removed.
-  Optional<Caller> withoutShares(String id, String credential) {
+  Optional<Caller> callerWithoutShares(String id, String credential) {
     return records
         .get(Account.KIND, id)
         .map(Row::value)
@@ -178,7 +178,7 @@ final class AccountLookup {
   }
 
   /// The grants whose buckets still exist.
-  List<StoredGrant> inForce(List<StoredGrant> grants) {
+  List<StoredGrant> grantsOnExistingBuckets(List<StoredGrant> grants) {
     Map<String, Long> ids = new HashMap<>();
     return grants.stream()
         .filter(stored ->
@@ -192,7 +192,7 @@ final class AccountLookup {
   }
 
   private List<Grant> effectiveGrants(List<StoredGrant> grants) {
-    return inForce(grants).stream()
+    return grantsOnExistingBuckets(grants).stream()
         .map(StoredGrant::grant)
         .sorted(Comparator.comparing(Grant::place))
         .toList();

@@ -68,7 +68,7 @@ public final class Accounts {
   /// @param confidential whether the token was presented through `authenticateConfidential` or its
   ///   background equivalent
   /// @param used whether the request counts as activity that keeps a session alive
-  private record SetupLinkState(String token, boolean confidential, boolean used) {}
+  private record TokenCacheKey(String token, boolean confidential, boolean used) {}
 
   private final Records records;
   private final AccountLookup accountLookup;
@@ -80,7 +80,7 @@ public final class Accounts {
   private final AttachedPolicies attached;
   private final RootAccount root;
   private final PolicyRules policies;
-  private final ExpiringCache<SetupLinkState, Caller> byToken;
+  private final ExpiringCache<TokenCacheKey, Caller> byToken;
   private final ExternalSignIn external;
   private final SignInAdmin signInAdmin;
   private final ExpiringCache<String, S3Access.Key> byAccessKey;
@@ -178,18 +178,18 @@ public final class Accounts {
 
   /// Implements [dev.millrace.client.Access#authenticate].
   public Caller authenticate(String token, String address) {
-    return byToken.get(new SetupLinkState(token, false, true), this::withToken).from(address);
+    return byToken.get(new TokenCacheKey(token, false, true), this::resolveToken).from(address);
   }
 
   /// Implements [dev.millrace.client.Access#authenticateConfidential].
   public Caller authenticateConfidential(String token, String address) {
-    return byToken.get(new SetupLinkState(token, true, true), this::withToken).from(address);
+    return byToken.get(new TokenCacheKey(token, true, true), this::resolveToken).from(address);
   }
 
   /// Implements [dev.millrace.client.Access#authenticateInBackground].
   public Caller authenticateInBackground(String token, String address, boolean confidential) {
     return byToken
-        .get(new SetupLinkState(token, confidential, false), this::withToken)
+        .get(new TokenCacheKey(token, confidential, false), this::resolveToken)
         .from(address);
   }
 
@@ -210,12 +210,12 @@ public final class Accounts {
     return signInAdmin.start(node, file, duties);
   }
 
-  private Caller withToken(SetupLinkState linkState) {
+  private Caller resolveToken(TokenCacheKey lookup) {
     return credentials
-        .caller(linkState.token, linkState.used)
-        .map(caller -> outsideS3(caller, linkState.confidential))
+        .caller(lookup.token, lookup.used)
+        .map(caller -> outsideS3(caller, lookup.confidential))
         .orElseThrow(() ->
-            credentials.isOfSuspended(linkState.token)
+            credentials.belongsToSuspendedAccount(lookup.token)
                 ? MillraceException.of(
                     ErrorCode.UNAUTHENTICATED,
                     "sign-in: your account is suspended and its session has expired, because the company sign-in has not confirmed you",
@@ -233,7 +233,7 @@ public final class Accounts {
 
   /// Whether this is the id of an administrator's key that has no expiry, limit or policy.
   public boolean isUnrestrictedAdministratorKey(String accessKey) {
-    return accessKeys.administratorWith(accessKey).isPresent();
+    return accessKeys.administratorWithUnrestrictedKey(accessKey).isPresent();
   }
 
   /// Creates a temporary access key for the caller's account.
@@ -241,7 +241,7 @@ public final class Accounts {
   /// @param parent the access key that made the request, or empty for a web token
   public S3Access.TemporaryKey temporaryKey(
       Caller caller, Optional<String> parent, S3Access.Session session) {
-    session.policy().ifPresent(policies::checkOfKey);
+    session.policy().ifPresent(policies::validateKeyPolicy);
     return temporaryKeys.issue(caller, parent, session);
   }
 
@@ -263,7 +263,7 @@ public final class Accounts {
   }
 
   private Caller outsideS3(Caller caller, boolean confidential) {
-    return policies.outsideS3(caller.withConfidential(confidential), attached.of(caller));
+    return policies.withGrantsOutsideS3(caller.withConfidential(confidential), attached.of(caller));
   }
 
   /// Implements [DenyCheck#mayDeny].
@@ -310,16 +310,16 @@ public final class Accounts {
   /// permissions can be passed on to others. Empty if the account is disabled or removed.
   ///
   /// @param id a [Caller#id], which may be that of [Caller#HOME]
-  public Optional<Caller> withoutShares(String id) {
+  public Optional<Caller> callerWithoutShares(String id) {
     return id.equals(Caller.HOME.id())
         ? Optional.of(Caller.HOME)
-        : accountLookup.withoutShares(id, "").map(caller -> outsideS3(caller, false));
+        : accountLookup.callerWithoutShares(id, "").map(caller -> outsideS3(caller, false));
   }
 
   /// Finds a caller by sign-in name or e-mail address. Its permissions exclude what others have
   /// shared with it.
   public Optional<Caller> bySignInName(String typed) {
-    return accountLookup.bySignInName(typed).flatMap(account -> withoutShares(account.id()));
+    return accountLookup.bySignInName(typed).flatMap(account -> callerWithoutShares(account.id()));
   }
 
   /// The accounts that may sign in, by name.
@@ -340,14 +340,15 @@ public final class Accounts {
   public Caller latestWithAccessKey(Caller caller) {
     Caller latest = byAccessKey.reload(caller.credential(), accessKeys::find).caller();
     if (!latest.id().equals(caller.id())) {
-      throw AccessKeys.unknown();
+      throw AccessKeys.unknownKeyError();
     }
     return latest.from(caller.address());
   }
 
   /// Returns the caller's own account. Administrators may request any account.
   public AccountOperations.User user(Caller caller, Optional<String> name) {
-    return accountLookup.view(accountLookup.named(caller, name, "details").value());
+    return accountLookup.view(
+        accountLookup.requireOwnAccountOrAdmin(caller, name, "details").value());
   }
 
   /// Returns the lifetime of the caller's session or personal token. Empty for the administrative
@@ -369,7 +370,7 @@ public final class Accounts {
 
   /// Forgets the cached callers, so that a change at this gateway takes effect here at once.
   public void invalidateCaches() {
-    attached.forget();
+    attached.clearCache();
     byToken.clear();
     byAccessKey.clear();
   }

@@ -16,7 +16,7 @@ final class AdaptedNames {
 
   /// Returns valid candidate names, closest first. The last one includes a digest of `source`, in
   /// case the first is taken.
-  static List<String> of(String source) {
+  static List<String> candidatesFor(String source) {
     String lower = source.toLowerCase(Locale.ROOT);
     String plain = lower.replaceAll("[^a-z0-9]+", "-");
     String stem = plain.substring(0, Math.min(plain.length(), STEM_CHARS)).replaceAll("^-|-$", "");

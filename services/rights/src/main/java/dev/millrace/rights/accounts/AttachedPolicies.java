@@ -25,7 +25,7 @@ public final class AttachedPolicies {
   ///
   /// @param sourceName the name that it had in MinIO, or an empty string if it didn't come from
   ///   there
-  /// @param policies keyed by name, in the form that [NamedPolicies#text] expects
+  /// @param policies keyed by name, in the form that [NamedPolicies#resolveText] expects
   record Stored(String sourceName, Map<String, String> policies) {
     Stored {
       policies = new TreeMap<>(policies);
@@ -52,11 +52,11 @@ public final class AttachedPolicies {
   private final Records records;
   private final AccountLookup accountLookup;
   private final Audit audit;
-  private final NamedPolicies named;
+  private final NamedPolicies namedPolicies;
   private final ExpiringCache<String, OfAccount> cache;
 
-  AttachedPolicies(Accounts.Parts parts, AccountLookup accountLookup, NamedPolicies named) {
-    this.named = named;
+  AttachedPolicies(Accounts.Parts parts, AccountLookup accountLookup, NamedPolicies namedPolicies) {
+    this.namedPolicies = namedPolicies;
     this.records = parts.records();
     this.accountLookup = accountLookup;
     this.audit = parts.audit();
@@ -65,7 +65,7 @@ public final class AttachedPolicies {
 
   void addTo(Handlers handlers) {
     handlers.addAction(MinioUserOperations.DETACH, this::detach);
-    named.addTo(handlers);
+    namedPolicies.addTo(handlers);
   }
 
   static String keyOfGroup(String name) {
@@ -89,16 +89,16 @@ public final class AttachedPolicies {
     return cache.get(id, _ -> records.any(KIND, "") ? read(id, name) : OfAccount.NONE);
   }
 
-  void forget() {
+  void clearCache() {
     cache.clear();
   }
 
   private OfAccount read(String id, String name) {
-    Optional<Stored> own = records.get(KIND, id).map(Row::value);
-    Optional<String> source = own.map(Stored::sourceName).filter(it -> !it.isEmpty());
+    Optional<Stored> accountPolicies = records.get(KIND, id).map(Row::value);
+    Optional<String> source = accountPolicies.map(Stored::sourceName).filter(it -> !it.isEmpty());
     String user = source.orElse(name);
     List<Attached> all = new ArrayList<>();
-    own.ifPresent(it -> all.addAll(attached(it, Optional.empty(), user)));
+    accountPolicies.ifPresent(it -> all.addAll(attached(it, Optional.empty(), user)));
     for (StoredGroup group : accountLookup.groups()) {
       if (group.members().contains(id)) {
         records
@@ -112,7 +112,10 @@ public final class AttachedPolicies {
   private List<Attached> attached(Stored stored, Optional<String> group, String user) {
     return stored.policies.entrySet().stream()
         .map(it ->
-            new Attached(group, it.getKey(), forUser(named.text(it.getKey(), it.getValue()), user)))
+            new Attached(
+                group,
+                it.getKey(),
+                forUser(namedPolicies.resolveText(it.getKey(), it.getValue()), user)))
         .toList();
   }
 
@@ -134,7 +137,7 @@ public final class AttachedPolicies {
     rest.remove(request.policy());
     records.change(
         KIND.replace(row, new Stored(row.value().sourceName, rest)),
-        audit.entry(
+        audit.entryAsChange(
             caller,
             request.group() ? "detach-group" : "detach",
             request.name() + " " + request.policy()));

@@ -118,7 +118,7 @@ final class Credentials {
 
   /// Whether a secret's account id belongs to a suspended account. The rest of the secret can't be
   /// checked, because suspension deletes sessions.
-  boolean isOfSuspended(String secret) {
+  boolean belongsToSuspendedAccount(String secret) {
     return SECRET.matcher(secret).matches()
         && records
             .get(Account.KIND, secret.substring(0, ID_CHARS))
@@ -129,7 +129,7 @@ final class Credentials {
 
   /// The account, if it has a valid session with this id.
   Optional<Account> ownerOfSession(String account, String id) {
-    return of(account).stream()
+    return credentialsOf(account).stream()
         .filter(row -> row.value().session() && valid(row) && idOf(row.key()).equals(id))
         .findFirst()
         .flatMap(_ -> records.get(Account.KIND, account))
@@ -138,7 +138,7 @@ final class Credentials {
 
   /// The lifetime of the session or token that a caller presented, if any.
   Optional<CredentialStatus.Lifetime> lifetime(Caller caller) {
-    return of(caller.id()).stream()
+    return credentialsOf(caller.id()).stream()
         .filter(row -> idOf(row.key()).equals(caller.credential()))
         .findFirst()
         .map(Row::value)
@@ -194,7 +194,7 @@ final class Credentials {
   /// Creates a session, and adds the changes that store it to `changes`.
   Issued beginSession(Account account, String label, String address, List<RecordChange> changes) {
     List<Row<Stored>> sessions =
-        current(account, changes).stream().filter(row -> row.value().session()).toList();
+        validAfterPruning(account, changes).stream().filter(row -> row.value().session()).toList();
     sessions.stream().skip(MAX_SESSIONS - 1).forEach(row -> changes.add(KIND.delete(row.key())));
     long now = clock.currentMillis();
     return issue(
@@ -212,21 +212,21 @@ final class Credentials {
   /// Returns the changes that revoke an account's sessions.
   ///
   /// @param except the id of a session to keep
-  List<RecordChange> endSessions(Account account, String except) {
-    return of(account.id()).stream()
+  List<RecordChange> changesToRevokeSessions(Account account, String except) {
+    return credentialsOf(account.id()).stream()
         .filter(row -> row.value().session() && !idOf(row.key()).equals(except))
         .map(row -> KIND.delete(row.key()))
         .toList();
   }
 
   /// Returns the changes that revoke all of an account's sessions and tokens.
-  List<RecordChange> endAll(Account account) {
-    return of(account.id()).stream().map(row -> KIND.delete(row.key())).toList();
+  List<RecordChange> changesToRevokeAll(Account account) {
+    return credentialsOf(account.id()).stream().map(row -> KIND.delete(row.key())).toList();
   }
 
   private AccountOperations.Credentials list(Caller caller, AccountOperations.OfUser request) {
     return new AccountOperations.Credentials(
-        of(named(caller, request.user()).value().id()).stream()
+        credentialsOf(requireOwnAccountOrAdmin(caller, request.user()).value().id()).stream()
             .filter(this::valid)
             .map(row -> view(row.key(), row.value(), caller.credential()))
             .toList());
@@ -235,10 +235,10 @@ final class Credentials {
   private Issued createToken(Caller caller, CreateToken request) {
     limits.check(request.lifeMillis(), request.limit());
     return Records.retrying(() -> {
-      Row<Account> row = named(caller, request.user());
+      Row<Account> row = requireOwnAccountOrAdmin(caller, request.user());
       Account account = row.value();
       List<RecordChange> changes = new ArrayList<>(List.of(Account.KIND.replace(row, account)));
-      if (current(account, changes).stream().filter(it -> !it.value().session()).count()
+      if (validAfterPruning(account, changes).stream().filter(it -> !it.value().session()).count()
           >= MAX_TOKENS) {
         throw new MillraceException(
             ErrorCode.TOO_LARGE,
@@ -257,16 +257,17 @@ final class Credentials {
                   request.limit()),
               changes);
       changes.add(
-          audit.entry(caller, "create-token", account.name() + " " + issued.credential().id()));
+          audit.entryAsChange(
+              caller, "create-token", account.name() + " " + issued.credential().id()));
       records.change(changes);
       return issued;
     });
   }
 
   private void revoke(Caller caller, RevokeCredential request) {
-    Account account = named(caller, request.user()).value();
+    Account account = requireOwnAccountOrAdmin(caller, request.user()).value();
     Row<Stored> row =
-        of(account.id()).stream()
+        credentialsOf(account.id()).stream()
             .filter(it -> idOf(it.key()).equals(request.id()))
             .findFirst()
             .orElseThrow(() ->
@@ -276,19 +277,20 @@ final class Credentials {
                         .formatted(Text.printable(request.id()), account.name())));
     records.change(
         KIND.delete(row.key()),
-        audit.entry(caller, "revoke-credential", account.name() + " " + request.id()));
+        audit.entryAsChange(caller, "revoke-credential", account.name() + " " + request.id()));
   }
 
   private void signOut(Caller caller) {
-    for (Row<Stored> row : of(caller.id())) {
+    for (Row<Stored> row : credentialsOf(caller.id())) {
       if (row.value().session() && idOf(row.key()).equals(caller.credential())) {
-        records.change(KIND.delete(row.key()), audit.entry(caller, "sign-out", caller.name()));
+        records.change(
+            KIND.delete(row.key()), audit.entryAsChange(caller, "sign-out", caller.name()));
       }
     }
   }
 
-  private Row<Account> named(Caller caller, Optional<String> user) {
-    return accountLookup.named(caller, user, "tokens");
+  private Row<Account> requireOwnAccountOrAdmin(Caller caller, Optional<String> user) {
+    return accountLookup.requireOwnAccountOrAdmin(caller, user, "tokens");
   }
 
   private Stored stored(
@@ -318,14 +320,15 @@ final class Credentials {
   }
 
   /// The valid credentials of an account. Adds the deletion of the others to `changes`.
-  private List<Row<Stored>> current(Account account, List<RecordChange> changes) {
-    var valid = of(account.id()).stream().collect(Collectors.partitioningBy(this::valid));
+  private List<Row<Stored>> validAfterPruning(Account account, List<RecordChange> changes) {
+    var valid =
+        credentialsOf(account.id()).stream().collect(Collectors.partitioningBy(this::valid));
     valid.getOrDefault(false, List.of()).forEach(row -> changes.add(KIND.delete(row.key())));
     return valid.getOrDefault(true, List.of());
   }
 
   /// Returns the credentials of an account, newest first.
-  private List<Row<Stored>> of(String account) {
+  private List<Row<Stored>> credentialsOf(String account) {
     return records.all(KIND, account + "/").stream()
         .sorted(Comparator.comparingLong(row -> -row.value().createdMillis()))
         .toList();

@@ -77,14 +77,14 @@ public final class DepartedUserCheck {
 
   /// The currently active alert, if any, keyed by its id.
   public static Map<String, String> alerts(Records records) {
-    return last(records)
+    return lastOutcome(records)
         .flatMap(outcome -> outcome.problems().stream().findFirst())
         .map(problem ->
             Map.of("sign-in-unchecked", "people who have left may keep their access: " + problem))
         .orElse(Map.of());
   }
 
-  static Optional<Outcome> last(Records records) {
+  static Optional<Outcome> lastOutcome(Records records) {
     return records.get(KIND, KEY).map(Row::value);
   }
 
@@ -99,7 +99,7 @@ public final class DepartedUserCheck {
       pause = PROVIDER_CHECK_INTERVAL;
     }
     long pauseMillis = pause.toMillis();
-    Optional<Outcome> last = last(parts.records());
+    Optional<Outcome> last = lastOutcome(parts.records());
     if (loaded.revision() > 0
         && last.filter(it ->
                 it.revision() == loaded.revision()
@@ -119,7 +119,7 @@ public final class DepartedUserCheck {
   void run(Duration refreshPause) {
     StoredSettings.Loaded loaded = settings.load();
     long now = parts.clock().currentMillis();
-    Outcome before = last(parts.records()).orElse(new Outcome(now, 0, List.of(), 0));
+    Outcome before = lastOutcome(parts.records()).orElse(new Outcome(now, 0, List.of(), 0));
     List<ExternalLink> links =
         accountLookup.accounts().stream()
             .filter(Account::enabled)
@@ -135,19 +135,20 @@ public final class DepartedUserCheck {
     long passedMillis = Math.max(0, now - before.checkedMillis());
     List<ExternalLink> active =
         links.stream().filter(link -> !link.ldap() && !link.suspended()).toList();
-    boolean up = attempt(problems, () -> checkProvider(loaded, active, refreshPause, problems));
+    boolean providerIsUp =
+        attempt(problems, () -> checkProvider(loaded, active, refreshPause, problems));
     long downMillis =
         Math.clamp(
-            before.providerDownMillis() + (up ? -passedMillis : passedMillis),
+            before.providerDownMillis() + (providerIsUp ? -passedMillis : passedMillis),
             0,
             MAX_OUTAGE_GRACE.toMillis());
-    long oldestMillis =
+    long suspendBeforeMillis =
         now
             - Math.min(
                 Math.max(downMillis, before.providerDownMillis()), MAX_OUTAGE_GRACE.toMillis())
             - Duration.ofDays(loaded.settings().number(SignInKey.OIDC_SUSPEND_DAYS)).toMillis();
     active.stream()
-        .filter(link -> link.confirmedMillis() < oldestMillis)
+        .filter(link -> link.confirmedMillis() < suspendBeforeMillis)
         .forEach(accounts::suspend);
     if (!problems.isEmpty() && !problems.equals(before.problems())) {
       LOG.error("event=departures-unchecked reason=\"{}\"", problems.getFirst());
@@ -166,18 +167,18 @@ public final class DepartedUserCheck {
 
   private void checkDirectory(
       StoredSettings.Loaded loaded, List<ExternalLink> links, List<String> problems) {
-    SignInSettings present = loaded.settings();
+    SignInSettings signInSettings = loaded.settings();
     List<ExternalLink> active = links.stream().filter(link -> !link.suspended()).toList();
-    if (!present.has(SignInKey.LDAP_URL)) {
+    if (!signInSettings.has(SignInKey.LDAP_URL)) {
       requireNone(active, "LDAP");
       return;
     }
     try (var ldap = new LdapDirectory(loaded.ldap(), parts.clock())) {
       problems.addAll(ldap.warnings());
-      GroupRules rules = present.ldapGroups();
+      GroupRules rules = signInSettings.ldapGroups();
       List<ExternalLink> missing = new ArrayList<>();
       for (ExternalLink link : links) {
-        Runnable follow =
+        Runnable syncLink =
             () ->
                 ldap.bySubject(link.subject())
                     .map(LdapDirectory.Found::person)
@@ -189,11 +190,11 @@ public final class DepartedUserCheck {
                         person -> accounts.syncAccount(link, person, rules),
                         () -> missing.add(link));
         // One entry that can't be read must not hide the departures of the others.
-        if (!attempt(problems, follow)) {
-          ldap.requirePeople();
+        if (!attempt(problems, syncLink)) {
+          ldap.requirePeopleVisible();
         }
       }
-      ldap.requirePeople();
+      ldap.requirePeopleVisible();
       if (active.size() >= IMPLAUSIBLE_DEPARTURES && Set.copyOf(missing).containsAll(active)) {
         throw new MillraceException(
             ErrorCode.CONFIGURATION,

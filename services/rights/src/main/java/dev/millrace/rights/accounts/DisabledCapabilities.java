@@ -29,7 +29,7 @@ public final class DisabledCapabilities {
   }
 
   static final Kind<Stored> KIND =
-      new Kind<>("withheld", Stored.class, Kind.Access.ACCOUNTS).since(FeatureFormat.INDEXES);
+      new Kind<>("withheld", Stored.class, Kind.Access.ACCOUNTS).sinceFormat(FeatureFormat.INDEXES);
 
   private static final String ALL = "all";
 
@@ -57,15 +57,15 @@ public final class DisabledCapabilities {
 
   /// Whether public access is disabled, even where a policy or an ACL grants it. The result is at
   /// most a second old.
-  public boolean publicAccessOff() {
+  public boolean isPublicAccessDisabled() {
     return cache.get(ALL, this::read).contains(Capability.PUBLIC);
   }
 
   /// Whether a capability is disabled for a caller. For administrators, only the store-wide ban on
-  /// public access applies (see [#publicAccessOff]).
+  /// public access applies (see [#isPublicAccessDisabled]).
   public boolean isDisabledFor(Caller caller, Capability capability) {
     return caller.administrator()
-        ? capability == Capability.PUBLIC && publicAccessOff()
+        ? capability == Capability.PUBLIC && isPublicAccessDisabled()
         : cache.get(ALL, this::read).contains(capability)
             || cache.get(caller.id(), this::read).contains(capability);
   }
@@ -106,7 +106,7 @@ public final class DisabledCapabilities {
       }
       records.change(
           KIND.replace(row, new Stored(next)),
-          audit.entry(
+          audit.entryAsChange(
               caller,
               "set-withheld",
               request.user().orElse("(all)") + " " + next.stream().map(Capability::word).toList()));

@@ -69,32 +69,33 @@ record ExternalAccounts(
   /// Returns the account of a person who has signed in at the OpenID provider, and creates it on
   /// first use.
   Account admit(OpenIdPerson person, GroupRules rules, String address) {
-    return admit(linked(person), rules, address);
+    return admit(withLinkedSubject(person), rules, address);
   }
 
   /// Returns the account for a token that a program presents. A token that was issued before the
   /// account was suspended is rejected. A token without group claims (`thin`) doesn't update the
   /// account if the account's admission, role or groups depend on such claims.
   Account admitToken(OpenIdPerson presented, GroupRules rules, String address) {
-    ExternalPerson person = linked(presented);
-    Optional<Account> known = find(person, person.subject()).map(Row::value);
-    if (known
+    ExternalPerson person = withLinkedSubject(presented);
+    Optional<Account> existingAccount = find(person, person.subject()).map(Row::value);
+    if (existingAccount
         .flatMap(Account::external)
         .filter(link -> link.suspended() && presented.issuedMillis() <= link.confirmedMillis())
         .isPresent()) {
       throw refusal(
-          known,
+          existingAccount,
           person,
           address,
           "the token is older than the suspension of your account: get a new one");
     }
     if (presented.thin()
-        && (!rules.admits(person) || known.filter(it -> dependsOnGroups(it, rules)).isPresent())) {
-      return known
+        && (!rules.admits(person)
+            || existingAccount.filter(it -> dependsOnGroups(it, rules)).isPresent())) {
+      return existingAccount
           .filter(Account::active)
           .orElseThrow(() ->
               refusal(
-                  known,
+                  existingAccount,
                   person,
                   address,
                   "the token has no groups, and you have no active account: sign in to the console first"));
@@ -111,9 +112,9 @@ record ExternalAccounts(
   /// one person by several claims, one of which is preferred. If the account is linked by another
   /// claim, it is relinked to the preferred one, unless a second account already uses that. Until
   /// the cluster has been upgraded, only `sub` is used, because older nodes know no other claim.
-  private ExternalPerson linked(OpenIdPerson presented) {
+  private ExternalPerson withLinkedSubject(OpenIdPerson presented) {
     ExternalPerson person = presented.person();
-    if (presented.subjects().size() == 1 || !parts.records().inForce(FeatureFormat.MOVES)) {
+    if (presented.subjects().size() == 1 || !parts.records().isFormatEnabled(FeatureFormat.MOVES)) {
       return person.withSubject(presented.subjects().getFirst());
     }
     return Records.retrying(() -> {
@@ -141,11 +142,11 @@ record ExternalAccounts(
           .records()
           .change(
               Account.KIND.replace(row, row.value().withExternal(Optional.of(after))),
-              Account.Name.ALIAS.delete(before.alias()),
-              Account.Name.ALIAS.create(after.alias(), new Account.Name(row.key())),
+              Account.Name.ALIAS.delete(before.signInKey()),
+              Account.Name.ALIAS.create(after.signInKey(), new Account.Name(row.key())),
               parts
                   .audit()
-                  .entry(
+                  .entryAsChange(
                       AUTHOR,
                       "link-user",
                       row.value().name() + " " + after.issuer() + " " + after.subject()));
@@ -155,7 +156,7 @@ record ExternalAccounts(
 
   /// Returns a directory entry's person with the subject that their account is linked to, if they
   /// have an account.
-  Optional<ExternalPerson> linked(LdapDirectory.Found entry) {
+  Optional<ExternalPerson> withLinkedSubject(LdapDirectory.Found entry) {
     return entry.subjects().stream()
         .filter(subject -> find(entry.person(), subject).isPresent())
         .findFirst()
@@ -163,7 +164,7 @@ record ExternalAccounts(
   }
 
   private Optional<Row<Account>> find(ExternalPerson person, String subject) {
-    return accountLookup.byAlias(ExternalLink.to(person.issuer(), subject, 0).alias());
+    return accountLookup.bySignInKey(ExternalLink.to(person.issuer(), subject, 0).signInKey());
   }
 
   private MillraceException refusal(
@@ -176,15 +177,15 @@ record ExternalAccounts(
   }
 
   private void createUnlessLinked(ExternalPerson person, ExternalLink link) {
-    for (int number = 1; accountLookup.byAlias(link.alias()).isEmpty(); number++) {
+    for (int number = 1; accountLookup.bySignInKey(link.signInKey()).isEmpty(); number++) {
       // A restored snapshot's settings may admit a group that has since lost its access.
-      if (StorePause.isOn(parts.catalog())) {
+      if (StorePause.isPaused(parts.catalog())) {
         throw new MillraceException(
             ErrorCode.UNAUTHENTICATED,
             "sign-in: this store was restored, and can't create accounts while it is paused: ask an administrator to run 'millrace backup resume'");
       }
       String name = person.accountName() + (number == 1 ? "" : "-" + number);
-      Account account = users.blank(name).withExternal(Optional.of(link));
+      Account account = users.newAccount(name).withExternal(Optional.of(link));
       Failures.tolerating(
           ErrorCode.RECORD_EXISTS,
           () ->
@@ -214,9 +215,9 @@ record ExternalAccounts(
         (account, before) -> {
           long now = parts.clock().currentMillis();
           if (!rules.admits(person) || (before.suspended() && !isSignIn)) {
-            return account.withExternal(Optional.of(before.refuse(now)));
+            return account.withExternal(Optional.of(before.rejectedAt(now)));
           }
-          boolean recent =
+          boolean keepConfirmedTime =
               !isSignIn
                   || before.ldap()
                   || Math.abs(now - before.confirmedMillis()) < CONFIRM_EVERY_MILLIS;
@@ -225,7 +226,7 @@ record ExternalAccounts(
                   link.issuer(),
                   link.subject(),
                   rules.localGroups(person),
-                  recent ? before.confirmedMillis() : now,
+                  keepConfirmedTime ? before.confirmedMillis() : now,
                   false);
           Role role =
               rules
@@ -241,12 +242,13 @@ record ExternalAccounts(
   }
 
   /// Suspends the linked account of a person whom the provider has just refused.
-  void refuse(ExternalLink link) {
+  void suspendRefused(ExternalLink link) {
     var _ =
         change(
             link,
-            (account, present) ->
-                account.withExternal(Optional.of(present.refuse(parts.clock().currentMillis()))));
+            (account, currentLink) ->
+                account.withExternal(
+                    Optional.of(currentLink.rejectedAt(parts.clock().currentMillis()))));
   }
 
   /// Suspends the linked account, unless its link has changed since it was read.
@@ -254,15 +256,17 @@ record ExternalAccounts(
     var _ =
         change(
             link,
-            (account, present) ->
-                present.equals(link) ? account.withExternal(Optional.of(link.suspend())) : account);
+            (account, currentLink) ->
+                currentLink.equals(link)
+                    ? account.withExternal(Optional.of(link.suspend()))
+                    : account);
   }
 
   private Optional<Account> change(
       ExternalLink link, BiFunction<Account, ExternalLink, Account> change) {
     return Records.retrying(() ->
         accountLookup
-            .byAlias(link.alias())
+            .bySignInKey(link.signInKey())
             .map(row -> {
               ExternalLink before = row.value().external().orElseThrow();
               Account next = change.apply(row.value(), before);
@@ -274,7 +278,7 @@ record ExternalAccounts(
                 changes.add(
                     parts
                         .audit()
-                        .entry(
+                        .entryAsChange(
                             AUTHOR,
                             "change-user",
                             "%s role=%s groups=%s"
@@ -287,13 +291,13 @@ record ExternalAccounts(
                 changes.add(
                     parts
                         .audit()
-                        .entry(
+                        .entryAsChange(
                             AUTHOR,
                             after.suspended() ? "suspend-user" : "resume-user",
                             next.name()));
               }
               if (!changes.isEmpty() || !next.equals(row.value())) {
-                changes.addAll(users.replacing(AUTHOR, row, next));
+                changes.addAll(users.changesToReplace(AUTHOR, row, next));
                 parts.records().change(changes);
               }
               return next;

@@ -27,12 +27,12 @@ record ExternalLink(
 
   /// The index key for this identity. It contains no `@`, so it can't collide with an e-mail
   /// address.
-  String alias() {
+  String signInKey() {
     return Sha256.of((issuer + "\n" + subject).getBytes(UTF_8)).toString();
   }
 
   /// Returns the suspended link of a user whom the directory or provider has just rejected.
-  ExternalLink refuse(long nowMillis) {
+  ExternalLink rejectedAt(long nowMillis) {
     return suspended || ldap()
         ? suspend()
         : new ExternalLink(issuer, subject, groups, nowMillis, true);

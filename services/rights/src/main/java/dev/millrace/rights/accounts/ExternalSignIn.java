@@ -64,7 +64,7 @@ final class ExternalSignIn {
               askProvider(it ->
                   it.finish(
                       request.code(), request.state(), request.redirectUri(), request.seed()));
-          redirectUris.accepted(request.redirectUri());
+          redirectUris.recordAccepted(request.redirectUri());
           Account account = admit(grant.person(), caller);
           grant
               .refreshToken()
@@ -91,23 +91,23 @@ final class ExternalSignIn {
 
   /// Verifies a name and password against the directory, and returns that user's account.
   ///
-  /// @param known the Millrace account with this name, which may differ from the user's name in the
-  ///   directory
+  /// @param accountWithName the Millrace account with this name, which may differ from the user's
+  ///   name in the directory
   Optional<Account> byPassword(
-      String typed, Optional<Account> known, String password, String address) {
+      String typedName, Optional<Account> accountWithName, String password, String address) {
     StoredSettings.Loaded loaded = settings.load();
-    String name = Profiles.folded(typed);
+    String name = Profiles.normalizeForComparison(typedName);
     Optional<ExternalPerson> person =
         callProvider(() -> {
           try (var ldap = new LdapDirectory(loaded.ldap(), parts.clock())) {
             Supplier<Optional<LdapDirectory.Found>> findByLinkedAccount =
                 () ->
-                    known
+                    accountWithName
                         .flatMap(Account::external)
                         .filter(ExternalLink::ldap)
                         .flatMap(link -> ldap.bySubject(link.subject()));
             Optional<LdapDirectory.Found> found = ldap.byName(name).or(findByLinkedAccount);
-            Optional<ExternalPerson> linked = found.flatMap(accounts::linked);
+            Optional<ExternalPerson> linked = found.flatMap(accounts::withLinkedSubject);
             if (found.isPresent() && linked.isEmpty()) {
               // If the typed name belongs to a linked account, look that account up by its id. This
               // throws while the directory hides the id attribute, so that nobody gets a second
@@ -123,29 +123,29 @@ final class ExternalSignIn {
                     .attempt(
                         throttleKey,
                         address,
-                        () -> found.filter(it -> ldap.accepts(it, password)).isPresent());
+                        () -> found.filter(it -> ldap.acceptsPassword(it, password)).isPresent());
             return passwordIsCorrect
                 ? linked.or(() -> found.map(LdapDirectory.Found::person))
                 : Optional.empty();
           }
         });
     if (person.isEmpty()) {
-      SignIn.logFailure(parts.audit(), known.map(Account::name), address);
+      SignIn.logFailure(parts.audit(), accountWithName.map(Account::name), address);
     }
     return person.map(it -> accounts.admit(it, loaded.settings().ldapGroups(), address));
   }
 
   Account byWebToken(String token, String address) {
     return accounts.admitToken(
-        askProvider(it -> it.ofWebToken(token)), settings.get().openIdGroups(), address);
+        askProvider(it -> it.verifyWebToken(token)), settings.get().openIdGroups(), address);
   }
 
   private SignInMethods methods() {
-    SignInSettings present = settings.get();
+    SignInSettings signInSettings = settings.get();
     return new SignInMethods(
-        present.has(SignInKey.LDAP_URL),
-        present.has(SignInKey.OIDC_ISSUER)
-            ? Optional.of(present.text(SignInKey.OIDC_LABEL))
+        signInSettings.has(SignInKey.LDAP_URL),
+        signInSettings.has(SignInKey.OIDC_ISSUER)
+            ? Optional.of(signInSettings.text(SignInKey.OIDC_LABEL))
             : Optional.empty());
   }
 

@@ -14,13 +14,13 @@ public record FileReaderLookup(List<Caller> people) {
     var accountLookup = new AccountLookup(new Records(catalog), catalog);
     return new FileReaderLookup(
         accountLookup.accounts().stream()
-            .flatMap(it -> accountLookup.withoutShares(it.id(), "").stream())
+            .flatMap(it -> accountLookup.callerWithoutShares(it.id(), "").stream())
             .filter(it -> !it.administrator())
             .toList());
   }
 
   /// The names of the users who can read a file.
-  public List<String> at(KeyScope file) {
+  public List<String> readersOf(KeyScope file) {
     return people.stream()
         .filter(it -> it.may(Right.READ, file.bucket(), file.path()))
         .map(Caller::name)

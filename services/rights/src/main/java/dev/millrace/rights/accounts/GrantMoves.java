@@ -70,10 +70,11 @@ public final class GrantMoves implements MoveParticipant {
     records.stream(StoredKey.PERMANENT, "")
         .map(Row::value)
         .forEach(key ->
-            ofLimit(move, "An access key of " + key.user(), key.limit()).ifPresent(effects::add));
+            credentialLimitEffect(move, "An access key of " + key.user(), key.limit())
+                .ifPresent(effects::add));
     records.stream(Credentials.KIND, "")
         .forEach(row ->
-            ofLimit(
+            credentialLimitEffect(
                     move,
                     "A token of " + names.getOrDefault(row.value().user(), row.value().user()),
                     row.value().limit())
@@ -103,14 +104,14 @@ public final class GrantMoves implements MoveParticipant {
   }
 
   private List<StoredGrant> affected(Move move, List<StoredGrant> grants) {
-    return accountLookup.inForce(
-        grants.stream().filter(it -> move.target(scope(it.grant())).isPresent()).toList());
+    return accountLookup.grantsOnExistingBuckets(
+        grants.stream().filter(it -> move.newNameOf(scope(it.grant())).isPresent()).toList());
   }
 
   /// Returns the reason why a grant on a moved folder, or on something inside it, must stay at the
   /// old path. Returns empty if the grant can move along.
   private Optional<String> blockingReason(Move move, Grant grant) {
-    KeyScope to = move.target(scope(grant)).orElseThrow();
+    KeyScope to = move.newNameOf(scope(grant)).orElseThrow();
     if (move.leaveRights()) {
       return Optional.of("you chose to leave it");
     }
@@ -131,7 +132,7 @@ public final class GrantMoves implements MoveParticipant {
     Set<Right> lost = EnumSet.noneOf(Right.class);
     for (Renamed rename : move.renames()) {
       Set<Right> before = rights(person, scope -> scope.covers(rename.from()));
-      Set<Right> own =
+      Set<Right> onMovedFolder =
           rights(person, scope -> scope.equals(rename.from()) && !scope.path().isEmpty());
       Set<Right> after = rights(person, scope -> scope.covers(rename.to()));
       rights(
@@ -143,7 +144,7 @@ public final class GrantMoves implements MoveParticipant {
           .filter(right -> !before.contains(right))
           .forEach(gained::add);
       before.stream()
-          .filter(right -> !after.contains(right) && !own.contains(right))
+          .filter(right -> !after.contains(right) && !onMovedFolder.contains(right))
           .forEach(lost::add);
     }
     List<Effect> effects = new ArrayList<>();
@@ -178,10 +179,11 @@ public final class GrantMoves implements MoveParticipant {
 
   /// Reports that an access key or token stays limited to the old folder. Programs that use it have
   /// that folder in their own settings, so the limit must not change without their knowledge.
-  private static Optional<Effect> ofLimit(Move move, String credential, Optional<KeyLimit> limit) {
+  private static Optional<Effect> credentialLimitEffect(
+      Move move, String credential, Optional<KeyLimit> limit) {
     return limit
         .flatMap(it -> it.bucket().map(bucket -> new KeyScope(bucket, it.prefix())))
-        .filter(scope -> move.target(scope).isPresent())
+        .filter(scope -> move.newNameOf(scope).isPresent())
         .map(scope ->
             new Effect(
                 "key",
@@ -220,20 +222,20 @@ public final class GrantMoves implements MoveParticipant {
       Optional<Row<T>> found = records.get(kind, listed.key());
       found.ifPresent(row -> {
         List<StoredGrant> next = new ArrayList<>(grants.apply(row.value()));
-        List<StoredGrant> following =
+        List<StoredGrant> movingGrants =
             affected(move, next).stream()
                 .filter(it -> blockingReason(move, it.grant()).isEmpty())
                 .toList();
-        next.removeAll(following);
+        next.removeAll(movingGrants);
         List<RecordChange> changes = new ArrayList<>();
-        for (StoredGrant stored : following) {
+        for (StoredGrant stored : movingGrants) {
           KeyScope from = scope(stored.grant());
-          KeyScope to = move.target(from).orElseThrow();
+          KeyScope to = move.newNameOf(from).orElseThrow();
           var rights =
               new Rights(name.apply(row.value()), to.bucket(), to.path(), stored.grant().rights());
           next = StoredGrant.add(next, accountLookup.bucketId(to.bucket()), rights);
           changes.add(
-              audit.entry(
+              audit.entryAsChange(
                   move.caller(), "move-right", StoredGrant.describe(rights) + " from " + from));
         }
         if (!changes.isEmpty()) {

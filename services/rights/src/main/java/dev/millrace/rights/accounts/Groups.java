@@ -64,14 +64,14 @@ final class Groups {
   private Group add(Caller caller, String name) {
     var group = new StoredGroup(AccountLookup.checkedName("group", name), List.of(), List.of());
     return Records.retrying(() -> {
-      records.change(creating(group), audit.entry(caller, "add-group", name));
+      records.change(changeToCreate(group), audit.entryAsChange(caller, "add-group", name));
       return accountLookup.view(group, List.of());
     });
   }
 
   /// Returns the change that stores a new group. Throws if the name is taken or there are too many
   /// groups.
-  RecordChange creating(StoredGroup group) {
+  RecordChange changeToCreate(StoredGroup group) {
     String name = group.name();
     List<StoredGroup> groups = accountLookup.groups();
     if (groups.stream().anyMatch(other -> other.name().equals(name))) {
@@ -89,7 +89,7 @@ final class Groups {
     records.change(
         StoredGroup.KIND.delete(accountLookup.group(name).key()),
         AttachedPolicies.KIND.delete(AttachedPolicies.keyOfGroup(name)),
-        audit.entry(caller, "remove-group", name));
+        audit.entryAsChange(caller, "remove-group", name));
   }
 
   private Group setMember(Caller caller, Membership request, boolean member) {
@@ -123,11 +123,11 @@ final class Groups {
   /// Returns the group with an account added or removed. The account need not be stored yet.
   /// Members whose accounts no longer exist are dropped too.
   private StoredGroup withMember(StoredGroup group, String id, boolean member) {
-    Set<String> present = Set.copyOf(group.members());
+    Set<String> currentMembers = Set.copyOf(group.members());
     List<String> members =
         Stream.concat(accountLookup.accounts().stream().map(Account::id), Stream.of(id))
             .distinct()
-            .filter(other -> other.equals(id) ? member : present.contains(other))
+            .filter(other -> other.equals(id) ? member : currentMembers.contains(other))
             .toList();
     if (members.size() > MAX_MEMBERS) {
       throw new MillraceException(
@@ -146,7 +146,7 @@ final class Groups {
         granted ? "grant-group" : "revoke-group",
         StoredGrant.describe(request),
         group -> {
-          List<StoredGrant> grants = accountLookup.inForce(group.grants());
+          List<StoredGrant> grants = accountLookup.grantsOnExistingBuckets(group.grants());
           return new StoredGroup(
               group.name(),
               group.members(),
@@ -165,7 +165,8 @@ final class Groups {
     return Records.retrying(() -> {
       Row<StoredGroup> row = accountLookup.group(name);
       StoredGroup next = change.apply(row.value());
-      records.change(StoredGroup.KIND.replace(row, next), audit.entry(caller, action, subject));
+      records.change(
+          StoredGroup.KIND.replace(row, next), audit.entryAsChange(caller, action, subject));
       return accountLookup.view(next, accountLookup.accounts());
     });
   }

@@ -37,13 +37,15 @@ record Invitations(
   record Stored(String sha256, long expiresMillis) {}
 
   static final Kind<Stored> KIND =
-      new Kind<>("invitation-link", Stored.class, Kind.Access.GRANTS).since(FeatureFormat.INDEXES);
+      new Kind<>("invitation-link", Stored.class, Kind.Access.GRANTS)
+          .sinceFormat(FeatureFormat.INDEXES);
 
   void addTo(Handlers handlers) {
     handlers.add(
         SignInOperations.INVITE,
         (caller, request) -> Records.retrying(() -> invite(caller, request.name())));
-    handlers.add(SignInOperations.READ_INVITATION, (_, request) -> view(invited(request.code())));
+    handlers.add(
+        SignInOperations.READ_INVITATION, (_, request) -> view(invitedAccount(request.code())));
     handlers.add(SignInOperations.ACCEPT_INVITATION, this::accept);
   }
 
@@ -59,14 +61,14 @@ record Invitations(
         .change(
             Account.KIND.replace(row, row.value()),
             KIND.put(row.key(), stored),
-            parts.audit().entry(caller, "invite-user", name));
+            parts.audit().entryAsChange(caller, "invite-user", name));
     return new InvitationLink(
         name, publicUrl.get() + "/invitation?code=" + code, stored.expiresMillis());
   }
 
   private InvitedPerson accept(Caller caller, AcceptInvitation request) {
-    String name = invited(request.code()).name();
-    Optional<String> hash = Optional.of(parts.passwords().hashOfAccount(request.password()));
+    String name = invitedAccount(request.code()).name();
+    Optional<String> hash = Optional.of(parts.passwords().hashAccountPassword(request.password()));
     // Setting the password invalidates the invitation, so the second of two concurrent requests
     // fails here.
     return view(
@@ -75,10 +77,10 @@ record Invitations(
             name,
             "accept-invitation",
             name,
-            _ -> invited(request.code()).withPassword(hash)));
+            _ -> invitedAccount(request.code()).withPassword(hash)));
   }
 
-  private Account invited(String code) {
+  private Account invitedAccount(String code) {
     return Optional.of(CODE.matcher(code))
         .filter(Matcher::matches)
         .flatMap(match -> parts.records().get(KIND, match.group(1)))

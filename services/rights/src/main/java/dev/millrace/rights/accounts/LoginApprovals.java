@@ -79,7 +79,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
             .sorted(Comparator.comparingLong(row -> row.value().expiresMillis()))
             .toList();
     if (all.stream()
-            .filter(row -> valid(row) && row.value().address().equals(caller.address()))
+            .filter(row -> isUnexpired(row) && row.value().address().equals(caller.address()))
             .count()
         >= MAX_REQUESTS_PER_ADDRESS) {
       throw new MillraceException(
@@ -88,7 +88,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
     }
     List<RecordChange> changes = new ArrayList<>();
     for (Row<Stored> row : all) {
-      if (!valid(row) || all.size() - changes.size() >= MAX_REQUESTS) {
+      if (!isUnexpired(row) || all.size() - changes.size() >= MAX_REQUESTS) {
         changes.add(KIND.delete(row.key()));
       }
     }
@@ -120,13 +120,13 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
     }
     Records.retry(() -> {
       Row<Stored> row = undecided(caller, request.userCode());
-      Stored asked = row.value();
+      Stored pending = row.value();
       var approved =
           new Stored(
-              asked.sha256(),
-              asked.label(),
-              asked.address(),
-              asked.expiresMillis(),
+              pending.sha256(),
+              pending.label(),
+              pending.address(),
+              pending.expiresMillis(),
               Optional.of(new Approver(caller.id(), caller.credential())));
       parts
           .records()
@@ -134,10 +134,10 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
               request.approve() ? KIND.replace(row, approved) : KIND.delete(row),
               parts
                   .audit()
-                  .entry(
+                  .entryAsChange(
                       caller,
                       request.approve() ? "approve-login" : "refuse-login",
-                      caller.name() + " " + asked.address()));
+                      caller.name() + " " + pending.address()));
     });
   }
 
@@ -148,7 +148,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
         parts
             .records()
             .get(KIND, codeOf(secret))
-            .filter(it -> valid(it) && it.value().sha256().equals(hash(secret).toString()))
+            .filter(it -> isUnexpired(it) && it.value().sha256().equals(hash(secret).toString()))
             .orElseThrow(LoginApprovals::expiredError);
     return new DeviceState(
         row.value()
@@ -170,7 +170,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
         Optional.of(code)
             .filter(it -> it.matches("[A-Z2-7]{" + CODE_CHARS + "}"))
             .flatMap(it -> parts.records().get(KIND, it))
-            .filter(row -> valid(row) && row.value().approver().isEmpty());
+            .filter(row -> isUnexpired(row) && row.value().approver().isEmpty());
     var _ = parts.throttle().attempt("approval " + caller.id(), caller.address(), found::isPresent);
     return found.orElseThrow(() ->
         new MillraceException(
@@ -178,7 +178,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
             "code: it is incorrect, has expired or has already been used: start the login again"));
   }
 
-  private boolean valid(Row<Stored> row) {
+  private boolean isUnexpired(Row<Stored> row) {
     return row.value().expiresMillis() > parts.clock().currentMillis();
   }
 

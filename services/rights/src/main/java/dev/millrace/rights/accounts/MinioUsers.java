@@ -70,14 +70,16 @@ record MinioUsers(
     List<String> differences = new ArrayList<>();
     List<RecordChange> changes = new ArrayList<>();
     if (earlier.isEmpty()) {
-      changes.add(groups.creating(new StoredGroup(name, List.of(), List.of())));
+      changes.add(groups.changeToCreate(new StoredGroup(name, List.of(), List.of())));
     }
     changes.add(
         AttachedPolicies.KIND.put(
             AttachedPolicies.keyOfGroup(name),
             translated(group.name(), group.policies(), differences)));
     changes.add(
-        parts.audit().entry(caller, "import-group", name + " " + group.policies().keySet()));
+        parts
+            .audit()
+            .entryAsChange(caller, "import-group", name + " " + group.policies().keySet()));
     parts.records().change(changes);
     return new Imported(Optional.of(name), differences);
   }
@@ -94,8 +96,8 @@ record MinioUsers(
     List<RecordChange> changes =
         new ArrayList<>(
             earlier
-                .map(row -> users.replacing(caller, row, account))
-                .orElseGet(() -> users.creating(caller, account)));
+                .map(row -> users.changesToReplace(caller, row, account))
+                .orElseGet(() -> users.changesToCreate(caller, account)));
     changes.addAll(
         keys.changesToSetKey(
             caller,
@@ -108,7 +110,7 @@ record MinioUsers(
     changes.add(
         parts
             .audit()
-            .entry(
+            .entryAsChange(
                 caller,
                 "import-user",
                 "%s enabled=%s policies=%s groups=%s"
@@ -134,12 +136,13 @@ record MinioUsers(
     List<RecordChange> changes =
         new ArrayList<>(
             earlier
-                .map(row -> users.replacing(caller, row, account))
-                .orElseGet(() -> users.creating(caller, account)));
+                .map(row -> users.changesToReplace(caller, row, account))
+                .orElseGet(() -> users.changesToCreate(caller, account)));
     if (earlier.isEmpty()) {
       changes.add(AttachedPolicies.KIND.put(account.id(), new Stored(user.name(), Map.of())));
     } else if (!before.enabled()) {
-      changes.add(parts.audit().entry(caller, "change-user", account.name() + " enabled=true"));
+      changes.add(
+          parts.audit().entryAsChange(caller, "change-user", account.name() + " enabled=true"));
     }
     changes.addAll(
         keys.changesToSetKey(
@@ -152,16 +155,19 @@ record MinioUsers(
   }
 
   private Account blank(String source) {
-    return users.blank(freeName(source, it -> accountLookup.find(it).isEmpty()));
+    return users.newAccount(freeName(source, it -> accountLookup.find(it).isEmpty()));
   }
 
   private IssuedAccessKey addKey(Caller caller, ChosenKey request) {
-    CreateKey asked = request.key();
-    Row<Account> parent = accountLookup.named(caller, asked.user(), "access keys");
+    CreateKey requestedKey = request.key();
+    Row<Account> parent =
+        accountLookup.requireOwnAccountOrAdmin(caller, requestedKey.user(), "access keys");
     String user = sourceName(parent.key()).orElse(parent.value().name());
-    asked.policy().ifPresent(rules::checkOfAccount);
+    requestedKey.policy().ifPresent(rules::validateAccountPolicy);
     Optional<String> policy =
-        asked.policy().map(json -> AttachedPolicies.forUser(rules.fromMinio(json, _ -> {}), user));
+        requestedKey
+            .policy()
+            .map(json -> AttachedPolicies.forUser(rules.fromMinio(json, _ -> {}), user));
     return keys.createChosen(
         caller,
         new ChosenKey(
@@ -169,7 +175,12 @@ record MinioUsers(
             request.secretKey().isEmpty()
                 ? Text.hex(parts.randomBytes(SECRET_BYTES))
                 : request.secretKey(),
-            new CreateKey(asked.user(), asked.label(), asked.lifeMillis(), asked.limit(), policy)),
+            new CreateKey(
+                requestedKey.user(),
+                requestedKey.label(),
+                requestedKey.lifeMillis(),
+                requestedKey.limit(),
+                policy)),
         RootAccount.parentFor(parts.records(), parent.key()),
         endpoint.get());
   }
@@ -237,7 +248,7 @@ record MinioUsers(
   /// key `name`. The export archive doesn't identify the root user, and a service account's unknown
   /// parent could also be an LDAP user.
   private Row<Account> root(String name) {
-    return keys.administratorWith(name)
+    return keys.administratorWithUnrestrictedKey(name)
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.NO_SUCH_RECORD,
@@ -268,14 +279,14 @@ record MinioUsers(
   }
 
   private Optional<Row<Account>> importedAccount(String source) {
-    return AdaptedNames.of(source).stream()
+    return AdaptedNames.candidatesFor(source).stream()
         .flatMap(name -> accountLookup.find(name).stream())
         .filter(row -> sourceName(row.key()).equals(Optional.of(source)))
         .findFirst();
   }
 
   private Optional<String> importedGroup(String source) {
-    return AdaptedNames.of(source).stream()
+    return AdaptedNames.candidatesFor(source).stream()
         .filter(name -> sourceName(AttachedPolicies.keyOfGroup(name)).equals(Optional.of(source)))
         .findFirst();
   }
@@ -289,7 +300,7 @@ record MinioUsers(
   }
 
   private static String freeName(String source, Predicate<String> free) {
-    List<String> names = AdaptedNames.of(source);
+    List<String> names = AdaptedNames.candidatesFor(source);
     return names.stream()
         .filter(free)
         .findFirst()

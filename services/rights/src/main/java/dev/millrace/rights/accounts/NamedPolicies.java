@@ -39,7 +39,8 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
   record Definition(String document, String translated, boolean imported) {}
 
   static final Kind<Definition> KIND =
-      new Kind<>("named-policy", Definition.class, Kind.Access.ACCOUNTS).since(FeatureFormat.MOVES);
+      new Kind<>("named-policy", Definition.class, Kind.Access.ACCOUNTS)
+          .sinceFormat(FeatureFormat.MOVES);
 
   /// The value that an account or group stores, in place of its own copy of a policy's text, to
   /// refer to the named policy.
@@ -68,7 +69,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
 
   /// Resolves an attached policy to its translated text. A missing policy denies everything,
   /// because it might have denied anything.
-  String text(String name, String stored) {
+  String resolveText(String name, String stored) {
     return stored.equals(BY_NAME)
         ? find(name).map(Definition::translated).orElse(DENIES_ALL)
         : stored;
@@ -114,7 +115,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
             NamedPolicy policy =
                 byNameAndText
                     .computeIfAbsent(name, _ -> new LinkedHashMap<>())
-                    .computeIfAbsent(text(name, stored), text -> withoutHolders(name, text));
+                    .computeIfAbsent(resolveText(name, stored), text -> withoutHolders(name, text));
             (group ? policy.groups() : policy.users()).add(holder);
           });
     }
@@ -122,15 +123,15 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
   }
 
   private NamedPolicy withoutHolders(String name, String document) {
-    List<String> leftOut = new ArrayList<>();
-    var _ = rules.fromMinio(document, leftOut::add);
-    return new NamedPolicy(name, document, new ArrayList<>(), new ArrayList<>(), leftOut);
+    List<String> unsupportedParts = new ArrayList<>();
+    var _ = rules.fromMinio(document, unsupportedParts::add);
+    return new NamedPolicy(name, document, new ArrayList<>(), new ArrayList<>(), unsupportedParts);
   }
 
   private NamedPolicy set(Caller caller, SetPolicy request) {
     String name = request.name();
     checkNameAndLimits(request);
-    rules.checkOfAccount(request.document());
+    rules.validateAccountPolicy(request.document());
     boolean imported = records.get(KIND, name).map(row -> row.value().imported).orElse(false);
     List<RecordChange> changes = new ArrayList<>();
     changes.add(KIND.put(name, translated(request.document(), imported)));
@@ -139,9 +140,9 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
         changes.add(AttachedPolicies.KIND.replace(row, with(row.value(), name)));
       }
     }
-    changes.add(audit.entry(caller, "set-policy", name));
+    changes.add(audit.entryAsChange(caller, "set-policy", name));
     records.change(changes);
-    return named(name).getFirst();
+    return listByName(name).getFirst();
   }
 
   private void checkNameAndLimits(SetPolicy request) {
@@ -172,26 +173,26 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
     String name = request.name();
     checkNameAndLimits(request);
     Definition incoming = translated(request.document(), true);
-    Optional<Definition> present = find(name);
-    if (present.filter(it -> it.translated.equals(incoming.translated)).isPresent()) {
+    Optional<Definition> existing = find(name);
+    if (existing.filter(it -> it.translated.equals(incoming.translated)).isPresent()) {
       return new Imported(Optional.of(name), List.of());
     }
-    if (present.filter(it -> !it.imported).isPresent()) {
+    if (existing.filter(it -> !it.imported).isPresent()) {
       return new Imported(
           Optional.empty(),
           List.of(
               "a policy with this name already exists and was kept; imported accounts and groups use the MinIO version"));
     }
-    if (!records.inForce(KIND.format())) {
+    if (!records.isFormatEnabled(KIND.format())) {
       return new Imported(
           Optional.empty(),
           List.of("it can't be attached until you import again after 'millrace upgrade finish'"));
     }
-    records.change(KIND.put(name, incoming), audit.entry(caller, "import-policy", name));
+    records.change(KIND.put(name, incoming), audit.entryAsChange(caller, "import-policy", name));
     return new Imported(Optional.of(name), List.of());
   }
 
-  private List<NamedPolicy> named(String name) {
+  private List<NamedPolicy> listByName(String name) {
     return list().stream().filter(it -> it.name().equals(name)).toList();
   }
 
@@ -199,7 +200,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
     Records.retry(() -> {
       Optional<Row<Definition>> row = records.get(KIND, name);
       List<String> holders =
-          named(name).stream()
+          listByName(name).stream()
               .flatMap(it -> Stream.concat(it.users().stream(), it.groups().stream()))
               .toList();
       if (!holders.isEmpty()) {
@@ -216,7 +217,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
                 "it is built in and can't be removed: it grants nothing unless you attach it")
             : missing(name);
       }
-      records.change(KIND.delete(row.get()), audit.entry(caller, "remove-policy", name));
+      records.change(KIND.delete(row.get()), audit.entryAsChange(caller, "remove-policy", name));
     });
   }
 
@@ -247,7 +248,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
               .orElseGet(
                   () -> AttachedPolicies.KIND.create(key, new Stored("", Map.of(name, BY_NAME)))));
       changes.add(
-          audit.entry(
+          audit.entryAsChange(
               caller, request.group() ? "attach-group" : "attach", request.name() + " " + name));
       records.change(changes);
     });
@@ -256,7 +257,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
   /// Recovers a policy's definition from the accounts and groups to which it is attached, because
   /// release 0.3 stored policy texts only with them.
   private Definition definitionFromHolders(String name) {
-    List<NamedPolicy> found = named(name);
+    List<NamedPolicy> found = listByName(name);
     if (found.size() > 1) {
       throw failure(
           ErrorCode.INVALID_ARGUMENT,

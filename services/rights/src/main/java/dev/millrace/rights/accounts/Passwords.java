@@ -40,7 +40,7 @@ public final class Passwords {
   /// Hashes the password of an account.
   ///
   /// @throws MillraceException INVALID_ARGUMENT when it is too short or too long
-  String hashOfAccount(String password) {
+  String hashAccountPassword(String password) {
     if (password.codePointCount(0, password.length()) < MIN_CHARS) {
       throw MillraceException.invalid(
           "password: too short: use at least " + MIN_CHARS + " characters");

@@ -14,13 +14,13 @@ public interface PermissionCheck {
   boolean may(Caller caller, Right right, BucketName bucket, String key);
 
   /// Called whenever [#require] denies access.
-  default void refused(Caller caller, Right right, BucketName bucket, String key) {}
+  default void onRefused(Caller caller, Right right, BucketName bucket, String key) {}
 
   /// Fails with ACCESS_DENIED if the caller lacks the permission, whether or not the bucket and key
   /// exist.
   default void require(Caller caller, Right right, BucketName bucket, String key) {
     if (!may(caller, right, bucket, key)) {
-      refused(caller, right, bucket, key);
+      onRefused(caller, right, bucket, key);
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
           "%s: you don't have permission to %s there: ask an administrator"

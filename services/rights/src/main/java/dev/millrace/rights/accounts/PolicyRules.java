@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 public interface PolicyRules {
   /// Adjusts a caller for frontends other than S3, which can't evaluate policies. The caller gains
   /// the permissions that its policies amount to, and loses those that a `Deny` may restrict.
-  Caller outsideS3(Caller caller, AttachedPolicies.OfAccount attached);
+  Caller withGrantsOutsideS3(Caller caller, AttachedPolicies.OfAccount attached);
 
   /// Whether a `Deny` may refuse an action anywhere in a scope.
   boolean mayDeny(
@@ -23,8 +23,8 @@ public interface PolicyRules {
 
   /// Validates the policy of an account. Fails with INVALID_ARGUMENT if [#fromMinio] would drop
   /// anything other than actions that Millrace doesn't have.
-  void checkOfAccount(String json);
+  void validateAccountPolicy(String json);
 
   /// Fails with INVALID_ARGUMENT unless this can be the policy of an access key.
-  void checkOfKey(String json);
+  void validateKeyPolicy(String json);
 }

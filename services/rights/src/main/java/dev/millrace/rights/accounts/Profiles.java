@@ -26,12 +26,14 @@ record Profiles(Records records, AccountLookup accountLookup, Users users) {
     handlers.add(
         SignInOperations.GET_PROFILE,
         (caller, request) ->
-            accountLookup.view(accountLookup.named(caller, request.user(), "details").value()));
+            accountLookup.view(
+                accountLookup.requireOwnAccountOrAdmin(caller, request.user(), "details").value()));
     handlers.add(SignInOperations.SET_PROFILE, this::set);
   }
 
   private User set(Caller caller, SetProfile request) {
-    String name = accountLookup.named(caller, request.user(), "details").value().name();
+    String name =
+        accountLookup.requireOwnAccountOrAdmin(caller, request.user(), "details").value().name();
     if (request.email().isPresent()) {
       Permission.ADMINISTRATOR.check(caller, "e-mail address");
     }
@@ -42,11 +44,11 @@ record Profiles(Records records, AccountLookup accountLookup, Users users) {
             name,
             "set-profile",
             name,
-            it -> with(Users.requireLocal(it), request.fullName(), request.email())));
+            it -> withProfile(Users.requireLocal(it), request.fullName(), request.email())));
   }
 
   /// Returns the account with the given fields updated. An empty string clears a field.
-  static Account with(Account account, Optional<String> fullName, Optional<String> email) {
+  static Account withProfile(Account account, Optional<String> fullName, Optional<String> email) {
     if (Stream.concat(fullName.stream(), email.stream())
         .anyMatch(text -> text.length() > MAX_TEXT_CHARS)) {
       throw MillraceException.invalid(
@@ -74,7 +76,7 @@ record Profiles(Records records, AccountLookup accountLookup, Users users) {
   }
 
   /// Normalizes a name or e-mail address for comparison.
-  static String folded(String typed) {
+  static String normalizeForComparison(String typed) {
     return clean(typed).orElse("").toLowerCase(Locale.ROOT);
   }
 }

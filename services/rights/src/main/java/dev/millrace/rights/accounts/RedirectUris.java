@@ -22,7 +22,7 @@ record RedirectUris(Records records, Supplier<String> publicUrl) {
   }
 
   /// Stores a URI that the provider has accepted.
-  void accepted(String uri) {
+  void recordAccepted(String uri) {
     if (!stored().equals(Optional.of(uri))) {
       records.change(KIND.put(KEY, new Stored(uri)));
     }

@@ -35,11 +35,12 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
   record Stored(String client, EncryptedSecret token, long usedMillis) {}
 
   static final Kind<Stored> KIND =
-      new Kind<>("refresh-token", Stored.class, Kind.Access.GRANTS).since(FeatureFormat.MOVES);
+      new Kind<>("refresh-token", Stored.class, Kind.Access.GRANTS)
+          .sinceFormat(FeatureFormat.MOVES);
 
   boolean isEnabled(StoredSettings.Loaded loaded) {
     return loaded.settings().text(SignInKey.OIDC_REFRESH_TOKENS).equals("on")
-        && parts.records().inForce(FeatureFormat.MOVES);
+        && parts.records().isFormatEnabled(FeatureFormat.MOVES);
   }
 
   void keep(StoredSettings.Loaded loaded, Account account, String token) {
@@ -111,7 +112,7 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
                 new String(claimed.token().decrypt(parts.keys()), UTF_8),
                 redirectUris.get(),
                 next ->
-                    unchanged(account, claimed)
+                    rowIfTokenUnchanged(account, claimed)
                         .ifPresent(row ->
                             parts
                                 .records()
@@ -119,8 +120,8 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
                                     KIND.replace(
                                         row,
                                         encrypted(claimed.client(), next, claimed.usedMillis())))));
-    if (refreshResult.refused() && unchanged(account, claimed).isPresent()) {
-      accounts.refuse(link);
+    if (refreshResult.refused() && rowIfTokenUnchanged(account, claimed).isPresent()) {
+      accounts.suspendRefused(link);
     }
     refreshResult
         .person()
@@ -129,7 +130,7 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
             it -> accounts.syncFromRefresh(link, it.person(), loaded.settings().openIdGroups()));
   }
 
-  private Optional<Row<Stored>> unchanged(Account account, Stored claimed) {
+  private Optional<Row<Stored>> rowIfTokenUnchanged(Account account, Stored claimed) {
     return parts
         .records()
         .get(KIND, account.id())

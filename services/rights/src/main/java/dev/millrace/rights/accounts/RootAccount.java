@@ -31,10 +31,12 @@ record RootAccount(
   }
 
   private Account apply(String id, String secret, boolean useSecretAsPassword) {
-    String name = AdaptedNames.of(id).getFirst();
-    Optional<Row<Account>> row = keys.administratorWith(id).or(() -> accountLookup.find(name));
+    String name = AdaptedNames.candidatesFor(id).getFirst();
+    Optional<Row<Account>> row =
+        keys.administratorWithUnrestrictedKey(id).or(() -> accountLookup.find(name));
     Account account =
-        row.map(Row::value).orElseGet(() -> users.blank(name).with(Role.ADMINISTRATOR, true, true));
+        row.map(Row::value)
+            .orElseGet(() -> users.newAccount(name).with(Role.ADMINISTRATOR, true, true));
     if (account.role() != Role.ADMINISTRATOR) {
       throw new MillraceException(
           ErrorCode.RECORD_EXISTS,
@@ -61,19 +63,19 @@ record RootAccount(
             .get(Account.KIND, earlier.value().account())
             .ifPresent(other ->
                 changes.addAll(
-                    users.replacing(
+                    users.changesToReplace(
                         Caller.HOME, other, withoutPasswordOf(earlier, other.value()))));
       }
     }
     if (useSecretAsPassword && account.passwordHash().isEmpty() && account.external().isEmpty()) {
-      account = account.withPassword(Optional.of(parts.passwords().hashOfAccount(secret)));
+      account = account.withPassword(Optional.of(parts.passwords().hashAccountPassword(secret)));
     }
     if (row.isEmpty()) {
-      changes.addAll(users.creating(Caller.HOME, account));
+      changes.addAll(users.changesToCreate(Caller.HOME, account));
     } else if (!row.get().value().equals(account)) {
       // Avoid needless writes: after a restore, only accounts that nobody has modified are
       // re-enabled.
-      changes.addAll(users.replacing(Caller.HOME, row.get(), account));
+      changes.addAll(users.changesToReplace(Caller.HOME, row.get(), account));
     }
     changes.add(SetupLink.invalidateLink());
     parts.records().change(changes);
@@ -88,7 +90,7 @@ record RootAccount(
   /// Returns the parent to record for a new service account of `account`: the root key, if it
   /// belongs to that account.
   static Optional<StoredKey.Parent> parentFor(Records records, String account) {
-    if (!records.inForce(FeatureFormat.RELEASE_05)) {
+    if (!records.isFormatEnabled(FeatureFormat.RELEASE_05)) {
       return Optional.empty();
     }
     return rootKeys(records).stream()

@@ -62,7 +62,7 @@ record SecondFactor(
                 + " s");
       }
     }
-    OptionalLong step = Totp.verify(secret.decrypt(keys), plain(code), nowMillis, usedStep);
+    OptionalLong step = Totp.verify(secret.decrypt(keys), normalizeCode(code), nowMillis, usedStep);
     List<String> unusedRecoveryHashes = new ArrayList<>(recoveryHashes);
     return step.isPresent() || unusedRecoveryHashes.remove(hash(code))
         ? new SecondFactor(secret, confirmed, unusedRecoveryHashes, step.orElse(usedStep), 0, 0)
@@ -71,10 +71,10 @@ record SecondFactor(
   }
 
   private static String hash(String recoveryCode) {
-    return Sha256.of(plain(recoveryCode).getBytes(UTF_8)).toString();
+    return Sha256.of(normalizeCode(recoveryCode).getBytes(UTF_8)).toString();
   }
 
-  private static String plain(String code) {
+  private static String normalizeCode(String code) {
     return code.replaceAll("[\\s\\h-]", "").toUpperCase(Locale.ROOT);
   }
 }

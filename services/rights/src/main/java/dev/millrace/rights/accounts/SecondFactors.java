@@ -42,7 +42,7 @@ record SecondFactors(
   }
 
   private SecondFactorSecret begin(Caller caller, BeginSecondFactor request) {
-    Account account = withoutFactor(request.name(), request.password(), caller);
+    Account account = authenticateWithoutFactor(request.name(), request.password(), caller);
     parts.records().requireFormat(FeatureFormat.INDEXES);
     byte[] secret = parts.randomBytes(Totp.SECRET_BYTES);
     var factor = SecondFactor.unconfirmed(EncryptedSecret.of(secret, parts.keys()));
@@ -51,7 +51,7 @@ record SecondFactors(
   }
 
   private SecondFactorConfirmed confirm(Caller caller, AccountOperations.SignIn request) {
-    Account account = withoutFactor(request.name(), request.password(), caller);
+    Account account = authenticateWithoutFactor(request.name(), request.password(), caller);
     SecondFactor shown = signIn.requireCode(account, request.code().orElse(""), caller.address());
     List<String> codes =
         Stream.generate(() ->
@@ -64,9 +64,9 @@ record SecondFactors(
         codes, signIn.beginSession(confirmed, request.label().orElse(""), caller.address()));
   }
 
-  private Account withoutFactor(String name, String password, Caller caller) {
+  private Account authenticateWithoutFactor(String name, String password, Caller caller) {
     Account account =
-        signIn.verified(name, password, caller.address()).orElseThrow(SignIn::refusal);
+        signIn.verifyPassword(name, password, caller.address()).orElseThrow(SignIn::refusal);
     if (account.hasSecondFactor()) {
       throw new MillraceException(
           ErrorCode.RECORD_EXISTS,

@@ -52,7 +52,8 @@ final class SignIn {
 
   private Issued signIn(Caller caller, AccountOperations.SignIn request) {
     Account account =
-        verified(request.name(), request.password(), caller.address()).orElseThrow(SignIn::refusal);
+        verifyPassword(request.name(), request.password(), caller.address())
+            .orElseThrow(SignIn::refusal);
     if (account.hasSecondFactor()) {
       String code =
           request
@@ -72,23 +73,25 @@ final class SignIn {
   }
 
   /// Verifies a name and password, locally or against the LDAP directory, and returns the account.
-  Optional<Account> verified(String typed, String password, String address) {
-    Optional<Account> known = accountLookup.bySignInName(typed);
+  Optional<Account> verifyPassword(String typedName, String password, String address) {
+    Optional<Account> known = accountLookup.bySignInName(typedName);
     // The password of a local account is never sent to the LDAP directory, so local sign-in works
     // without it.
     return known.flatMap(Account::passwordHash).isEmpty() && external.hasDirectory()
-        ? external.byPassword(typed, known, password, address)
-        : verifyLocal(typed, password, address);
+        ? external.byPassword(typedName, known, password, address)
+        : verifyLocal(typedName, password, address);
   }
 
   /// Begins a session, unless the account was disabled or got another password in the meantime.
   Issued beginSession(Account verified, String label, String address) {
     return Records.retrying(() -> {
-      Row<Account> row = unchanged(verified);
+      Row<Account> row = requireUnchangedAccount(verified);
       List<RecordChange> changes = new ArrayList<>();
       changes.add(Account.KIND.replace(row, row.value().signedInAt(parts.clock().currentMillis())));
       changes.add(
-          parts.audit().entry(auditCaller(verified.name(), address), "sign-in", verified.name()));
+          parts
+              .audit()
+              .entryAsChange(auditCaller(verified.name(), address), "sign-in", verified.name()));
       Issued issued = credentials.beginSession(verified, label, address, changes);
       parts.records().change(changes);
       return issued;
@@ -102,7 +105,7 @@ final class SignIn {
   SecondFactor requireCode(Account verified, String code, String address) {
     SecondFactor next =
         Records.retrying(() -> {
-          Row<Account> row = unchanged(verified);
+          Row<Account> row = requireUnchangedAccount(verified);
           SecondFactor tried =
               row.value()
                   .secondFactor()
@@ -122,7 +125,7 @@ final class SignIn {
     return next;
   }
 
-  private Row<Account> unchanged(Account verified) {
+  private Row<Account> requireUnchangedAccount(Account verified) {
     return parts
         .records()
         .get(Account.KIND, verified.id())
@@ -133,7 +136,8 @@ final class SignIn {
   private void changePassword(Caller caller, ChangePassword request) {
     accountLookup.find(caller.name()).map(Row::value).ifPresent(Users::requireLocal);
     Account account = requireOwnPassword(caller, request.password());
-    Optional<String> hash = Optional.of(parts.passwords().hashOfAccount(request.newPassword()));
+    Optional<String> hash =
+        Optional.of(parts.passwords().hashAccountPassword(request.newPassword()));
     var _ =
         users.update(
             caller,
@@ -150,7 +154,7 @@ final class SignIn {
 
   /// Returns the caller's own account after checking its password. Throws if the password is wrong.
   Account requireOwnPassword(Caller caller, String password) {
-    return verified(caller.name(), password, caller.address())
+    return verifyPassword(caller.name(), password, caller.address())
         .filter(it -> it.id().equals(caller.id()))
         .orElseThrow(() ->
             new MillraceException(
@@ -160,10 +164,11 @@ final class SignIn {
 
   /// Returns the local account if it is enabled and has this password. An unknown name takes just
   /// as long to check, so timing doesn't reveal which accounts exist.
-  private Optional<Account> verifyLocal(String typed, String password, String address) {
-    Optional<Account> known = accountLookup.bySignInName(typed);
+  private Optional<Account> verifyLocal(String typedName, String password, String address) {
+    Optional<Account> known = accountLookup.bySignInName(typedName);
     Optional<String> hash = known.filter(Account::enabled).flatMap(Account::passwordHash);
-    String throttleKey = known.map(Account::name).orElse(Profiles.folded(typed));
+    String throttleKey =
+        known.map(Account::name).orElse(Profiles.normalizeForComparison(typedName));
     if (parts
         .throttle()
         .attempt(throttleKey, address, () -> parts.passwords().matches(password, hash))) {
@@ -175,8 +180,8 @@ final class SignIn {
 
   /// Records a failed sign-in. An unknown name isn't logged, because it may be a password typed
   /// into the wrong field.
-  static void logFailure(Audit audit, Optional<String> known, String address) {
-    String shown = known.orElse("(unknown)");
+  static void logFailure(Audit audit, Optional<String> accountName, String address) {
+    String shown = accountName.orElse("(unknown)");
     audit.record(auditCaller(shown, address), "sign-in-failed", shown);
   }
 

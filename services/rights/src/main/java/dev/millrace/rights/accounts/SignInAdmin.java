@@ -45,7 +45,7 @@ record SignInAdmin(
         SignInAdminOperations.TEST,
         (_, request) ->
             new SignInProbe(
-                    StoredSettings.changed(settings.get(), request.values()),
+                    StoredSettings.applyChanges(settings.get(), request.values()),
                     accountLookup.accounts(),
                     parts.clock())
                 .run(request.user(), request.redirectUri().orElseGet(redirectUris::get)));
@@ -72,7 +72,7 @@ record SignInAdmin(
   /// the catalog can't accept them yet, for example before an upgrade is finished.
   private boolean adopt(String node, Map<String, String> fileSettings) {
     try {
-      if (settings.adopt(node, fileSettings)) {
+      if (settings.adoptFileSettings(node, fileSettings)) {
         apply(Caller.HOME);
       }
       return true;
@@ -87,15 +87,15 @@ record SignInAdmin(
   /// permissions before anyone signs in.
   private void apply(Caller caller) {
     credentials.shortenSessions();
-    SignInSettings present = settings.get();
-    Stream.of(present.ldapGroups(), present.openIdGroups())
+    SignInSettings currentSettings = settings.get();
+    Stream.of(currentSettings.ldapGroups(), currentSettings.openIdGroups())
         .flatMap(rules -> rules.mappings().stream())
         .forEach(mapping -> groups.addUnlessPresent(caller, mapping.local()));
   }
 
   private SignInState state() {
     StoredSettings.Loaded loaded = settings.load();
-    Optional<DepartedUserCheck.Outcome> last = DepartedUserCheck.last(parts.records());
+    Optional<DepartedUserCheck.Outcome> last = DepartedUserCheck.lastOutcome(parts.records());
     return new SignInState(
         Stream.of(SignInKey.values()).map(key -> view(key, loaded)).toList(),
         last.map(DepartedUserCheck.Outcome::checkedMillis),
@@ -106,7 +106,7 @@ record SignInAdmin(
     return new SignInSetting(
         key.path(),
         key.secret() ? "" : loaded.settings().text(key),
-        loaded.settings().changed().containsKey(key),
+        loaded.settings().nonDefaultValues().containsKey(key),
         loaded.nodes().containsKey(key.path()),
         key.secret(),
         key.multiline(),

@@ -44,7 +44,7 @@ final class SignInProbe {
     }
     if (findings.isEmpty()) {
       addFinding(false, "company sign-in: not set up: set ldap.url or oidc.issuer");
-    } else if (accounts.stream().noneMatch(Account::localAdministrator)) {
+    } else if (accounts.stream().noneMatch(Account::isLocalAdministrator)) {
       findings.add(
           new SignInFinding(
               true,
@@ -56,7 +56,7 @@ final class SignInProbe {
 
   private void tryDirectory(Optional<String> user) {
     try (var ldap = new LdapDirectory(new LdapConnector(settings), clock)) {
-      ldap.requirePeople();
+      ldap.requirePeopleVisible();
       ldap.requireReadable();
       addFinding(true, "connected to " + ldap.describe());
       ldap.warnings().forEach(warning -> addFinding(false, warning));

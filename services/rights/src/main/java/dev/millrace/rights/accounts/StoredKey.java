@@ -43,7 +43,8 @@ record StoredKey(
   static final Kind<StoredKey> PERMANENT =
       new Kind<>("access-key", StoredKey.class, Kind.Access.GRANTS);
   static final Kind<StoredKey> TEMPORARY =
-      new Kind<>("temporary-key", StoredKey.class, Kind.Access.GRANTS).since(FeatureFormat.INDEXES);
+      new Kind<>("temporary-key", StoredKey.class, Kind.Access.GRANTS)
+          .sinceFormat(FeatureFormat.INDEXES);
 
   private static final int SECRET_BYTES = 20;
   private static final int LABEL_CHARS = 200;

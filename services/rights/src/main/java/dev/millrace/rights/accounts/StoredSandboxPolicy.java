@@ -24,7 +24,7 @@ public final class StoredSandboxPolicy implements SandboxSettings {
   /// because balancers can read only such kinds.
   public static final Kind<SandboxPolicy> KIND =
       new Kind<>("job-sandbox-policy", SandboxPolicy.class, Kind.Access.ACCOUNTS)
-          .since(FeatureFormat.RELEASE_06);
+          .sinceFormat(FeatureFormat.RELEASE_06);
 
   private final Records records;
 
@@ -84,6 +84,6 @@ public final class StoredSandboxPolicy implements SandboxSettings {
             .formatted(after.minimum().label(), after.restrictedCommands() ? "on" : "off");
     records.change(
         KIND.put("", after).expecting(row.map(Row::revision).orElse(0L)),
-        audit.entry(caller, "set-sandbox-policy", subject));
+        audit.entryAsChange(caller, "set-sandbox-policy", subject));
   }
 }

@@ -48,7 +48,7 @@ final class StoredSettings {
       Map<String, String> nodes) {}
 
   static final Kind<Stored> KIND =
-      new Kind<>("sign-in", Stored.class, Kind.Access.ACCOUNTS).since(FeatureFormat.INDEXES);
+      new Kind<>("sign-in", Stored.class, Kind.Access.ACCOUNTS).sinceFormat(FeatureFormat.INDEXES);
 
   /// One revision of the settings, with the OpenID and LDAP clients created from it. The clients
   /// are reused because they cache the provider's keys and which LDAP server is responding.
@@ -73,8 +73,8 @@ final class StoredSettings {
   Loaded load() {
     Optional<Row<Stored>> row = parts.records().get(KIND, KEY);
     long revision = row.map(Row::revision).orElse(0L);
-    Loaded known = last;
-    if (known == null || known.revision() != revision) {
+    Loaded cached = last;
+    if (cached == null || cached.revision() != revision) {
       Stored stored = row.map(Row::value).orElse(new Stored(Map.of(), Map.of(), Map.of()));
       Map<String, String> values = new HashMap<>(stored.values());
       stored
@@ -82,21 +82,21 @@ final class StoredSettings {
           .forEach(
               (path, secret) -> values.put(path, new String(secret.decrypt(parts.keys()), UTF_8)));
       SignInSettings settings = SignInSettings.DEFAULTS.with(values);
-      known =
+      cached =
           new Loaded(
               revision,
               settings,
               stored.nodes(),
               new OpenIdProvider(settings, parts.clock()),
               new LdapConnector(settings));
-      last = known;
+      last = cached;
     }
-    return known;
+    return cached;
   }
 
   /// Applies changes to the settings. Changing a server requires re-entering its secret, because
   /// otherwise a stored secret, which nobody may read, could be sent to a new server.
-  static SignInSettings changed(SignInSettings before, Map<String, String> changes) {
+  static SignInSettings applyChanges(SignInSettings before, Map<String, String> changes) {
     SignInSettings after = before.with(changes);
     SERVER_OF_SECRET.forEach((secret, server) -> {
       if (after.has(secret)
@@ -115,7 +115,7 @@ final class StoredSettings {
     var _ =
         Records.retrying(() -> {
           Loaded before = load();
-          return store(caller, before, changed(before.settings(), changes), before.nodes());
+          return store(caller, before, applyChanges(before.settings(), changes), before.nodes());
         });
   }
 
@@ -123,7 +123,7 @@ final class StoredSettings {
   /// previous start, but no longer does, are reset to their defaults.
   ///
   /// @return whether anything changed
-  boolean adopt(String node, Map<String, String> file) {
+  boolean adoptFileSettings(String node, Map<String, String> file) {
     return Records.retrying(() -> {
       Loaded before = load();
       Map<String, String> changes = new HashMap<>(file);
@@ -148,12 +148,12 @@ final class StoredSettings {
     if (paths.isEmpty() && nodes.equals(before.nodes())) {
       return false;
     }
-    if (!Collections.disjoint(after.changed().keySet(), NEWER_SETTINGS)) {
+    if (!Collections.disjoint(after.nonDefaultValues().keySet(), NEWER_SETTINGS)) {
       parts.records().requireFormat(FeatureFormat.MOVES);
     }
     var stored = new Stored(new TreeMap<>(), new TreeMap<>(), nodes);
     after
-        .changed()
+        .nonDefaultValues()
         .forEach((key, value) -> {
           if (key.secret()) {
             stored
@@ -167,7 +167,7 @@ final class StoredSettings {
         .records()
         .change(
             KIND.put(KEY, stored).expecting(before.revision()),
-            parts.audit().entry(caller, "change-sign-in", String.join(" ", paths)));
+            parts.audit().entryAsChange(caller, "change-sign-in", String.join(" ", paths)));
     return true;
   }
 }

@@ -36,7 +36,8 @@ final class TemporaryKeys {
   /// @param parent the access key that made the request, or empty for a web token
   S3Access.TemporaryKey issue(Caller caller, Optional<String> parent, S3Access.Session session) {
 
-    Account account = accountLookup.named(caller, Optional.empty(), "access keys").value();
+    Account account =
+        accountLookup.requireOwnAccountOrAdmin(caller, Optional.empty(), "access keys").value();
     var terms =
         new CreateKey(
             Optional.empty(),
@@ -60,7 +61,7 @@ final class TemporaryKeys {
     changes.add(
         parts
             .audit()
-            .entry(
+            .entryAsChange(
                 caller, "create-temporary-key", account.name() + " " + id + " " + session.name()));
     records.change(changes);
     return new S3Access.TemporaryKey(

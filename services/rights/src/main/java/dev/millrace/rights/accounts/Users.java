@@ -69,9 +69,9 @@ final class Users {
   Account add(Caller caller, AddUser request, List<RecordChange> otherChanges) {
     String name = AccountLookup.checkedName("account", request.name());
     Account account =
-        Profiles.with(blank(name), request.fullName(), request.email())
+        Profiles.withProfile(newAccount(name), request.fullName(), request.email())
             .with(request.role(), true, request.mayRunCommands())
-            .withPassword(request.password().map(parts.passwords()::hashOfAccount));
+            .withPassword(request.password().map(parts.passwords()::hashAccountPassword));
     if (account.fullName().isPresent() || account.email().isPresent()) {
       records.requireFormat(FeatureFormat.INDEXES);
     }
@@ -79,7 +79,7 @@ final class Users {
   }
 
   /// Returns an account with a new id, without storing it.
-  Account blank(String name) {
+  Account newAccount(String name) {
     return Account.of(Text.hex(parts.random().nextLong()), name, parts.clock().currentMillis());
   }
 
@@ -88,7 +88,7 @@ final class Users {
   Account create(Caller caller, Account account, List<RecordChange> otherChanges) {
     String name = account.name();
     List<RecordChange> changes = new ArrayList<>(otherChanges);
-    changes.addAll(creating(caller, account));
+    changes.addAll(changesToCreate(caller, account));
     changes.addAll(claimAlias(account));
     if (otherChanges.isEmpty() && account.role() == Role.ADMINISTRATOR) {
       changes.add(SetupLink.invalidateLink());
@@ -109,11 +109,13 @@ final class Users {
   }
 
   /// The changes that store a new account, without an alias and without a bucket.
-  List<RecordChange> creating(Caller caller, Account account) {
+  List<RecordChange> changesToCreate(Caller caller, Account account) {
     return List.of(
         Account.KIND.create(account.id(), account),
         Account.Name.KIND.create(account.name(), new Account.Name(account.id())),
-        parts.audit().entry(caller, "add-user", account.name() + " " + account.role().word()));
+        parts
+            .audit()
+            .entryAsChange(caller, "add-user", account.name() + " " + account.role().word()));
   }
 
   private Account withOwnBucket(Caller caller, Account account) {
@@ -142,7 +144,10 @@ final class Users {
         name,
         "grant",
         StoredGrant.describe(all),
-        it -> it.withGrants(StoredGrant.add(accountLookup.inForce(it.grants()), bucket.id(), all)));
+        it ->
+            it.withGrants(
+                StoredGrant.add(
+                    accountLookup.grantsOnExistingBuckets(it.grants()), bucket.id(), all)));
   }
 
   private User change(Caller caller, ChangeUser request) {
@@ -168,7 +173,7 @@ final class Users {
   }
 
   private User setPassword(Caller caller, SetPassword request) {
-    Optional<String> hash = Optional.of(parts.passwords().hashOfAccount(request.password()));
+    Optional<String> hash = Optional.of(parts.passwords().hashAccountPassword(request.password()));
     return accountLookup.view(
         update(
             caller,
@@ -188,7 +193,8 @@ final class Users {
             StoredGrant.describe(request),
             it ->
                 it.withGrants(
-                    StoredGrant.add(accountLookup.inForce(it.grants()), bucketId, request))));
+                    StoredGrant.add(
+                        accountLookup.grantsOnExistingBuckets(it.grants()), bucketId, request))));
   }
 
   private User revoke(Caller caller, Rights request) {
@@ -199,18 +205,21 @@ final class Users {
             request.name(),
             "revoke",
             StoredGrant.describe(request),
-            it -> it.withGrants(StoredGrant.remove(accountLookup.inForce(it.grants()), request))));
+            it ->
+                it.withGrants(
+                    StoredGrant.remove(
+                        accountLookup.grantsOnExistingBuckets(it.grants()), request))));
   }
 
   /// Changes an account and writes an audit entry. Sessions may be revoked as a result: see
-  /// [#replacing].
+  /// [#changesToReplace].
   Account update(
       Caller caller, String name, String action, String subject, UnaryOperator<Account> change) {
     return Records.retrying(() -> {
       Row<Account> row = accountLookup.account(name);
       Account next = change.apply(row.value());
-      List<RecordChange> changes = new ArrayList<>(replacing(caller, row, next));
-      changes.add(parts.audit().entry(caller, action, subject));
+      List<RecordChange> changes = new ArrayList<>(changesToReplace(caller, row, next));
+      changes.add(parts.audit().entryAsChange(caller, action, subject));
       if (next.role() == Role.ADMINISTRATOR) {
         changes.add(SetupLink.invalidateLink());
       }
@@ -222,14 +231,14 @@ final class Users {
   /// Returns the changes that store an updated account. If it is no longer active or its sign-in
   /// method has changed, they also revoke its invitation, its refresh token and its sessions,
   /// except the caller's own.
-  List<RecordChange> replacing(Caller caller, Row<Account> row, Account next) {
+  List<RecordChange> changesToReplace(Caller caller, Row<Account> row, Account next) {
     List<RecordChange> changes = new ArrayList<>(List.of(Account.KIND.replace(row, next)));
-    if (!next.alias().equals(row.value().alias())) {
-      row.value().alias().map(Account.Name.ALIAS::delete).ifPresent(changes::add);
+    if (!next.signInKey().equals(row.value().signInKey())) {
+      row.value().signInKey().map(Account.Name.ALIAS::delete).ifPresent(changes::add);
       changes.addAll(claimAlias(next));
     }
     if (!next.active() || !next.hasSameSignInAs(row.value())) {
-      changes.addAll(credentials.endSessions(next, caller.credential()));
+      changes.addAll(credentials.changesToRevokeSessions(next, caller.credential()));
       changes.add(Invitations.KIND.delete(next.id()));
       changes.add(RefreshTokens.KIND.delete(next.id()));
     }
@@ -238,8 +247,8 @@ final class Users {
 
   private List<RecordChange> claimAlias(Account account) {
     account
-        .alias()
-        .flatMap(accountLookup::byAlias)
+        .signInKey()
+        .flatMap(accountLookup::bySignInKey)
         .filter(other -> !other.key().equals(account.id()))
         .ifPresent(other -> {
           throw new MillraceException(
@@ -251,7 +260,7 @@ final class Users {
                       other.value().name()));
         });
     return account
-        .alias()
+        .signInKey()
         .map(alias -> Account.Name.ALIAS.create(alias, new Account.Name(account.id())))
         .stream()
         .toList();
@@ -271,17 +280,17 @@ final class Users {
     refuseOwnAccount(caller, name);
     Records.retry(() -> {
       Row<Account> row = accountLookup.account(name);
-      List<RecordChange> changes = new ArrayList<>(credentials.endAll(row.value()));
-      changes.addAll(AccessKeys.endAll(records, row.value()));
+      List<RecordChange> changes = new ArrayList<>(credentials.changesToRevokeAll(row.value()));
+      changes.addAll(AccessKeys.changesToRevokeAll(records, row.value()));
       changes.add(DisabledCapabilities.KIND.delete(row.key()));
       changes.add(AttachedPolicies.KIND.delete(row.key()));
       changes.addAll(QuotaRecords.forget(row.key()));
       changes.add(Account.KIND.delete(row));
       changes.add(Account.Name.KIND.delete(name));
-      row.value().alias().map(Account.Name.ALIAS::delete).ifPresent(changes::add);
+      row.value().signInKey().map(Account.Name.ALIAS::delete).ifPresent(changes::add);
       changes.add(Invitations.KIND.delete(row.key()));
       changes.add(RefreshTokens.KIND.delete(row.key()));
-      changes.add(parts.audit().entry(caller, "remove-user", name));
+      changes.add(parts.audit().entryAsChange(caller, "remove-user", name));
       records.change(changes);
     });
   }

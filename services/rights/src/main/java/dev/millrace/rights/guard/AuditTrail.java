@@ -22,7 +22,7 @@ record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
   }
 
   /// Records the creation of a bucket, and charges the bucket to its creator's quota.
-  void madeBucket(BucketName name) {
+  void recordBucketCreation(BucketName name) {
     recordAdminAction("make-bucket", name.value());
     if (!caller.home()) {
       quotas.recordCreator(name, caller.id());
@@ -45,23 +45,23 @@ record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
 
   /// Records an upload. Uploads made with the data directory's own administrator token are omitted,
   /// because they disclose nothing to anyone, and a large upload would flood the log.
-  void stored(ObjectInfo version) {
+  void recordUpload(ObjectInfo version) {
     if (!caller.home()) {
       recordAction("put", version.ref());
     }
   }
 
   /// Records a read that the caller repeats every second or so. It is logged at most once an hour.
-  void polled(String action, String subject) {
+  void recordPolledRead(String action, String subject) {
     audit.recordHourly(caller, Event.of(action, subject));
   }
 
-  void downloaded(ObjectInfo version) {
+  void recordDownload(ObjectInfo version) {
     recordAction(Event.download(version.ref(), version.producer()));
   }
 
-  void refused(Right right, BucketName bucket, String key) {
-    audit.refused(caller, right.word(), bucket + "/" + key);
+  void recordRefusal(Right right, BucketName bucket, String key) {
+    audit.recordDenial(caller, right.word(), bucket + "/" + key);
   }
 
   /// Wraps an open object so that a download is recorded when its bytes are requested. Merely
@@ -80,7 +80,7 @@ record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
 
       @Override
       public void writeTo(OutputStream sink) {
-        downloaded(object.info());
+        recordDownload(object.info());
         object.writeTo(sink);
       }
 

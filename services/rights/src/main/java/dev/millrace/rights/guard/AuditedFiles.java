@@ -40,7 +40,7 @@ final class AuditedFiles implements Files {
   @Override
   public Bucket createBucket(BucketName name, Optional<StoragePolicy> policy) {
     Bucket bucket = files.createBucket(name, policy);
-    trail.madeBucket(name);
+    trail.recordBucketCreation(name);
     return bucket;
   }
 
@@ -63,7 +63,7 @@ final class AuditedFiles implements Files {
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
     ObjectInfo version = trail.origin().call(() -> files.put(request, body));
-    trail.stored(version);
+    trail.recordUpload(version);
     return version;
   }
 

@@ -34,7 +34,7 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
   @Override
   public Bucket createBucket(BucketName name, BucketSettings settings) {
     Bucket bucket = objects.createBucket(name, settings);
-    trail.madeBucket(name);
+    trail.recordBucketCreation(name);
     return bucket;
   }
 
@@ -54,11 +54,11 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
   public ObjectInfo put(NewObject object, Body body, ObjectCondition condition) {
     FeedOrigin origin =
         body.source().isPresent() ? trail.origin().as(FeedEntry.Type.COPIED) : trail.origin();
-    return stored(origin.call(() -> objects.put(object, body, condition)));
+    return auditStored(origin.call(() -> objects.put(object, body, condition)));
   }
 
-  private ObjectInfo stored(ObjectInfo version) {
-    trail.stored(version);
+  private ObjectInfo auditStored(ObjectInfo version) {
+    trail.recordUpload(version);
     return version;
   }
 
@@ -86,7 +86,7 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
       @Override
       public InputStream stream(ByteRange range, Optional<Bytes> customerKey) {
         if (found.info() instanceof ObjectInfo version) {
-          trail.downloaded(version);
+          trail.recordDownload(version);
         }
         return found.stream(range, customerKey);
       }
@@ -162,7 +162,7 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
     @Override
     public ObjectInfo complete(
         List<Integer> numbers, Function<List<Part>, Whole> check, ObjectCondition condition) {
-      return audited.stored(
+      return audited.auditStored(
           audited.trail.origin().call(() -> upload.complete(numbers, check, condition)));
     }
 

@@ -29,7 +29,7 @@ final class AuditedPlans implements Plans {
   @Override
   public ReadPlan read(ObjectRef ref) {
     ReadPlan plan = plans.read(ref);
-    trail.downloaded(plan.version());
+    trail.recordDownload(plan.version());
     return plan;
   }
 
@@ -38,7 +38,7 @@ final class AuditedPlans implements Plans {
     return switch (plans.open(ref, range, leastBytes)) {
       case Opened.Relayed(OpenObject object) -> new Opened.Relayed(trail.auditingDownloads(object));
       case Opened.Planned planned -> {
-        trail.downloaded(planned.plan().version());
+        trail.recordDownload(planned.plan().version());
         yield planned;
       }
     };
@@ -62,7 +62,7 @@ final class AuditedPlans implements Plans {
   @Override
   public ObjectInfo commit(Id128 plan, String md5) {
     ObjectInfo version = trail.origin().call(() -> plans.commit(plan, md5));
-    trail.stored(version);
+    trail.recordUpload(version);
     return version;
   }
 

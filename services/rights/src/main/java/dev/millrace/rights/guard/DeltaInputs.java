@@ -46,7 +46,8 @@ record DeltaInputs(
         request.prefixes().stream()
             .filter(input -> !input.bucket().system())
             .flatMap(input ->
-                logs(input).map(log -> requireLogInput(input, log, request.inputs().size())))
+                missingLogFolders(input)
+                    .map(log -> requireLogInput(input, log, request.inputs().size())))
             .distinct();
     return new JobRequest(
         request.program(),
@@ -57,7 +58,7 @@ record DeltaInputs(
         request.options(),
         request.reuse(),
         request.program().settings().each()
-            ? request.prefixes().stream().map(this::forEachFile).toList()
+            ? request.prefixes().stream().map(this::prepareForEachOption).toList()
             : Stream.concat(request.prefixes().stream(), logs).toList(),
         request.owner(),
         request.orphans());
@@ -77,28 +78,28 @@ record DeltaInputs(
 
   /// Prepares an input for `--each` by excluding the logs in it. Fails if a selected file has rows
   /// that its table's log has removed.
-  private PrefixInput forEachFile(PrefixInput input) {
-    KeySelection named =
+  private PrefixInput prepareForEachOption(PrefixInput input) {
+    KeySelection selection =
         input
             .only()
             .orElseGet(() ->
                 KeySelection.literal(input.prefix(), KeySelection.Reach.OBJECT, KeyFilter.ALL));
-    if (input.bucket().system() || DeltaNames.isInternal(named.name())) {
+    if (input.bucket().system() || DeltaNames.isInternal(selection.name())) {
       return input;
     }
     var tables = new DeltaTables(versions, reader, input.bucket());
-    selected(input)
+    selectedKeys(input)
         .gather(Gatherers.windowFixed(KEYS_AT_ONCE))
         .forEach(keys ->
             tables.states(keys).forEach((key, state) -> requireLive(input.bucket(), key, state)));
-    return named.single() || selected(input).noneMatch(DeltaNames::isInternal)
+    return selection.single() || selectedKeys(input).noneMatch(DeltaNames::isInternal)
         ? input
         : new PrefixInput(
             input.before(),
             input.bucket(),
             input.prefix(),
             input.labelHead(),
-            Optional.of(named.without(DeltaNames.INTERNAL)));
+            Optional.of(selection.without(DeltaNames.INTERNAL)));
   }
 
   private static void requireLive(BucketName bucket, String key, DeltaTables.State state) {
@@ -114,24 +115,24 @@ record DeltaInputs(
     }
   }
 
-  private Stream<String> selected(PrefixInput input) {
+  private Stream<String> selectedKeys(PrefixInput input) {
     return keys(input.bucket(), input.prefix()).filter(key -> input.selects(input.bucket(), key));
   }
 
   /// Returns the log folders that apply to an input, but that the input doesn't select itself. A
   /// log applies if the input selects a Parquet file of its table. For example, the input
   /// `sales/2024/*.parquet` needs `sales/_delta_log/`.
-  private Stream<String> logs(PrefixInput input) {
-    Stream<String> above =
+  private Stream<String> missingLogFolders(PrefixInput input) {
+    Stream<String> enclosingTables =
         DeltaNames.enclosingFolders(input.prefix()).stream()
             .filter(root -> keys(input.bucket(), root + DeltaNames.LOG).findAny().isPresent())
             .limit(1);
-    Stream<String> below =
+    Stream<String> nestedTables =
         input.only().filter(only -> !only.withinFolder()).stream()
             .flatMap(_ -> keys(input.bucket(), input.prefix()))
             .filter(key -> key.contains("/" + DeltaNames.LOG))
             .map(key -> key.substring(0, key.lastIndexOf(DeltaNames.LOG)));
-    return Stream.concat(above, below)
+    return Stream.concat(enclosingTables, nestedTables)
         .distinct()
         .filter(root ->
             keys(input.bucket(), root + DeltaNames.LOG)
@@ -150,7 +151,7 @@ record DeltaInputs(
   private boolean isUnrelatedAndUnreadable(PrefixInput input, String root) {
     var tables = new DeltaTables(versions, reader, input.bucket());
     return !caller.may(Right.READ, input.bucket(), root + DeltaNames.LOG)
-        && selected(input)
+        && selectedKeys(input)
             .gather(Gatherers.windowFixed(KEYS_AT_ONCE))
             .allMatch(keys -> tables.states(keys).isEmpty());
   }

@@ -88,8 +88,8 @@ public final class Guard implements PermissionCheck {
   }
 
   @Override
-  public void refused(Caller caller, Right right, BucketName bucket, String key) {
-    trail(caller).refused(right, bucket, key);
+  public void onRefused(Caller caller, Right right, BucketName bucket, String key) {
+    trail(caller).recordRefusal(right, bucket, key);
   }
 
   @Override
@@ -110,9 +110,9 @@ public final class Guard implements PermissionCheck {
   /// system buckets, which hold the inputs and results of an account's own jobs, or to delete
   /// markers.
   private void requireDestroy(
-      Caller caller, BucketName bucket, String key, BooleanSupplier hasBytes) {
-    if (!bucket.system() && !mayDestroy.test(caller) && hasBytes.getAsBoolean()) {
-      audit.refused(caller, Capability.DESTROY.word(), bucket + "/" + key);
+      Caller caller, BucketName bucket, String key, BooleanSupplier isRealVersion) {
+    if (!bucket.system() && !mayDestroy.test(caller) && isRealVersion.getAsBoolean()) {
+      audit.recordDenial(caller, Capability.DESTROY.word(), bucket + "/" + key);
       throw DisabledCapabilities.refusal(Capability.DESTROY);
     }
   }

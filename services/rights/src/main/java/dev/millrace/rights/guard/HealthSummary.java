@@ -20,7 +20,7 @@ final class HealthSummary {
   }
 
   private static Health of(ClusterStatus cluster) {
-    long answering =
+    long responding =
         cluster.members().stream()
             .filter(node -> node.liveness() != Liveness.SUSPECT && node.liveness() != Liveness.LOST)
             .count();
@@ -28,8 +28,8 @@ final class HealthSummary {
         cluster.healthy(),
         true,
         cluster.nodes().size(),
-        (int) answering,
+        (int) responding,
         (int) cluster.domains(),
-        cluster.redundancy().complete() && answering == cluster.nodes().size());
+        cluster.redundancy().complete() && responding == cluster.nodes().size());
   }
 }

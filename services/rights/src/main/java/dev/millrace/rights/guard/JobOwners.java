@@ -19,7 +19,7 @@ final class JobOwners {
 
   private final Supplier<Jobs> jobs;
 
-  private final LruMap<JobId, Optional<JobOwner>> known = new LruMap<>(CACHED_OWNERS);
+  private final LruMap<JobId, Optional<JobOwner>> cache = new LruMap<>(CACHED_OWNERS);
 
   /// @param jobs unchecked access to the jobs
   JobOwners(Supplier<Jobs> jobs) {
@@ -28,12 +28,12 @@ final class JobOwners {
 
   /// Whether the caller owns the job. Returns false for a job that does not exist.
   boolean owns(Caller caller, JobId job) {
-    var found = known.get(job);
+    var found = cache.get(job);
     if (found.isEmpty()) {
       found =
           Failures.emptyOn(
               ErrorCode.NO_SUCH_JOB, () -> jobs.get().progress(job).job().spec().owner());
-      found.ifPresent(owner -> known.put(job, owner));
+      found.ifPresent(owner -> cache.put(job, owner));
     }
     return found.isPresent() && isOwner(caller, found.get());
   }

@@ -65,20 +65,20 @@ final class LimitedJobs implements Jobs {
         || !request.program().isQuery()
         || request.outputBucket().isPresent()
         || request.outputKey().isPresent()) {
-      throw refusal();
+      throw accessDenied();
     }
-    JobProgress begun = accountJobs.submit(request);
-    permittedJobs.add(begun.job().id());
-    return begun;
+    JobProgress submitted = accountJobs.submit(request);
+    permittedJobs.add(submitted.job().id());
+    return submitted;
   }
 
-  private JobId permitted(JobId id) {
+  private JobId requirePermitted(JobId id) {
     if (!permittedJobs.contains(id)) {
       var _ = accountJobs.progress(id);
       if (!withTokenMark(id.value(), permissions.caller()).equals(id)
           || !unchecked.explain(id, Integer.MAX_VALUE).inputs().stream()
               .allMatch(input -> mayRead(input.ref()))) {
-        throw refusal();
+        throw accessDenied();
       }
       permittedJobs.add(id);
     }
@@ -97,73 +97,73 @@ final class LimitedJobs implements Jobs {
 
   @Override
   public JobProgress progress(JobId id) {
-    return accountJobs.progress(permitted(id));
+    return accountJobs.progress(requirePermitted(id));
   }
 
   @Override
   public JobProgress await(JobId id, long revision, Duration atMost) {
-    return accountJobs.await(permitted(id), revision, atMost);
+    return accountJobs.await(requirePermitted(id), revision, atMost);
   }
 
   @Override
   public void output(JobId id, OutputStream sink) {
     AccessErrors.withRedactedErrors(() -> {
-      unchecked.output(permitted(id), sink);
+      unchecked.output(requirePermitted(id), sink);
       return id;
     });
   }
 
   @Override
   public JobProgress cancel(JobId id) {
-    return accountJobs.cancel(permitted(id));
+    return accountJobs.cancel(requirePermitted(id));
   }
 
   @Override
   public List<RunningTask> running(JobId id, LogRequest logs) {
-    throw refusal();
+    throw accessDenied();
   }
 
   @Override
   public JobHistory pieces(JobId id, int from) {
-    throw refusal();
+    throw accessDenied();
   }
 
   @Override
   public Explanation explain(JobId id, int mostInputs) {
-    throw refusal();
+    throw accessDenied();
   }
 
   @Override
   public JobProgress again(JobId id) {
-    throw refusal();
+    throw accessDenied();
   }
 
   @Override
   public JobProgress retryFailed(JobId id) {
-    throw refusal();
+    throw accessDenied();
   }
 
   @Override
   public List<JobProgress> list() {
-    throw refusal();
+    throw accessDenied();
   }
 
   @Override
   public List<Resources> capacity() {
-    throw refusal();
+    throw accessDenied();
   }
 
   @Override
   public List<InstructionInfo> instructions() {
-    throw refusal();
+    throw accessDenied();
   }
 
   @Override
   public InstructionInfo instruction(String name) {
-    throw refusal();
+    throw accessDenied();
   }
 
-  private static MillraceException refusal() {
+  private static MillraceException accessDenied() {
     return new MillraceException(
         ErrorCode.ACCESS_DENIED,
         "jobs: a restricted key or token can only access and query files: use an unrestricted one");

@@ -115,23 +115,25 @@ final class OwnedJobs implements Jobs {
   @Override
   public JobProgress again(JobId id) {
     JobSpec earlier = jobs.progress(id).job().spec();
-    boolean own = earlier.owner().equals(owner());
-    if (own && !trustDiffers(id, earlier)) {
+    boolean sameOwner = earlier.owner().equals(owner());
+    if (sameOwner && !trustDiffers(id, earlier)) {
       return auditStart(jobs.again(id), "as job " + id);
     }
-    Explanation from = jobs.explain(id, Integer.MAX_VALUE);
-    JobSpec spec = from.computed().spec();
+    Explanation explanation = jobs.explain(id, Integer.MAX_VALUE);
+    JobSpec spec = explanation.computed().spec();
     return submit(
         new JobRequest(
             spec.program(),
-            from.inputs().stream().map(Explanation.Input::ref).toList(),
-            from.inputs().stream().map(Explanation.Input::label).toList(),
+            explanation.inputs().stream().map(Explanation.Input::ref).toList(),
+            explanation.inputs().stream().map(Explanation.Input::label).toList(),
             Optional.empty(),
             Optional.empty(),
             spec.options()
                 .with(VolunteerUse.NONE)
                 .withSandbox(
-                    own ? spec.options().sandbox() : Optional.of(spec.options().requiredSandbox())),
+                    sameOwner
+                        ? spec.options().sandbox()
+                        : Optional.of(spec.options().requiredSandbox())),
             JobRequest.Reuse.APART,
             List.of()));
   }
@@ -183,7 +185,7 @@ final class OwnedJobs implements Jobs {
   public List<RunningTask> running(JobId id, LogRequest logs) {
     List<RunningTask> tasks = jobs.running(id, logs);
     if (tasks.stream().anyMatch(task -> task.log().bytes().length() > 0)) {
-      trail.polled("download", "live log of job " + id);
+      trail.recordPolledRead("download", "live log of job " + id);
     }
     return tasks;
   }

@@ -130,17 +130,23 @@ final class UserFiles implements Files {
   }
 
   @Override
-  public ListPage list(ListRequest asked) {
-    BucketName bucket = asked.bucket();
+  public ListPage list(ListRequest requested) {
+    BucketName bucket = requested.bucket();
     permissions.requireVisible(bucket);
-    String prefix = permissions.resolvePrivateKey(bucket, asked.prefix());
+    String prefix = permissions.resolvePrivateKey(bucket, requested.prefix());
     ListRequest request =
         new ListRequest(
-            bucket, prefix, asked.delimiter(), asked.allVersions(), asked.after(), asked.limit());
+            bucket,
+            prefix,
+            requested.delimiter(),
+            requested.allVersions(),
+            requested.after(),
+            requested.limit());
     return withRedactedErrors(() ->
         permissions.may(Right.READ, bucket, prefix)
             ? files.list(request)
-            : VisibleListing.page(files::list, request, permissions.partsUnder(bucket, prefix)));
+            : VisibleListing.page(
+                files::list, request, permissions.visiblePrefixesUnder(bucket, prefix)));
   }
 
   @Override

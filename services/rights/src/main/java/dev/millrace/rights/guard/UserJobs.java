@@ -72,7 +72,7 @@ final class UserJobs implements Jobs {
     if (request.orphans().prune()) {
       requirePruning(permitted);
     }
-    return censoredView(() -> jobs.submit(permitted.with(request.orphans())));
+    return redacted(() -> jobs.submit(permitted.with(request.orphans())));
   }
 
   /// Requires read permission on the inputs' folders if the job uses `--companion`, because the
@@ -170,7 +170,8 @@ final class UserJobs implements Jobs {
             && permissions.may(Right.WRITE, bucket, key + "/")
             && (program.settings().each()
                 || switch (program) {
-                  case Program.Instruction named -> jobs.instruction(named.name()).files();
+                  case Program.Instruction instruction ->
+                      jobs.instruction(instruction.name()).files();
                   case Program.Executable command -> command.files();
                 });
     return permissions.require(Right.WRITE, bucket, folder ? new ObjectKey(key + "/") : key);
@@ -178,8 +179,8 @@ final class UserJobs implements Jobs {
 
   @Override
   public JobProgress progress(JobId id) {
-    JobProgress progress = censoredView(() -> jobs.progress(id));
-    if (!isOwn(progress)) {
+    JobProgress progress = redacted(() -> jobs.progress(id));
+    if (!isOwnedByCaller(progress)) {
       throw NotFoundErrors.job(id);
     }
     return progress;
@@ -187,7 +188,7 @@ final class UserJobs implements Jobs {
 
   @Override
   public JobProgress await(JobId id, long revision, Duration atMost) {
-    return censoredView(() -> jobs.await(requireOwn(id), revision, atMost));
+    return redacted(() -> jobs.await(requireOwnedByCaller(id), revision, atMost));
   }
 
   /// Writes the job's result to `sink`. This requires read permission on the location where the
@@ -204,12 +205,12 @@ final class UserJobs implements Jobs {
 
   @Override
   public List<RunningTask> running(JobId id, LogRequest logs) {
-    return withRedactedErrors(() -> jobs.running(requireOwn(id), logs));
+    return withRedactedErrors(() -> jobs.running(requireOwnedByCaller(id), logs));
   }
 
   @Override
   public JobHistory pieces(JobId id, int from) {
-    JobHistory page = jobs.pieces(requireOwn(id), from);
+    JobHistory page = jobs.pieces(requireOwnedByCaller(id), from);
     return new JobHistory(
         page.attempts().stream()
             .map(one -> one.with(one.outcome(), withRedactedErrors(one.detail())))
@@ -227,18 +228,18 @@ final class UserJobs implements Jobs {
 
   @Override
   public Explanation explain(JobId id, int firstInput, int mostInputs) {
-    Explanation from = jobs.explain(requireOwn(id), firstInput, mostInputs);
+    Explanation from = jobs.explain(requireOwnedByCaller(id), firstInput, mostInputs);
     return new Explanation(
-        censoredView(from.job()),
-        censoredView(from.computed()),
+        redacted(from.job()),
+        redacted(from.computed()),
         from.inputCount(),
-        from.inputs().stream().map(this::censoredView).toList(),
+        from.inputs().stream().map(this::redacted).toList(),
         from.ancestors(),
         from.inputFolder());
   }
 
   /// Hides whether an input still exists from a user who may not read it.
-  private Explanation.Input censoredView(Explanation.Input input) {
+  private Explanation.Input redacted(Explanation.Input input) {
     return permissions.may(Right.READ, input.ref().bucket(), input.ref().key().value())
         ? input
         : new Explanation.Input(input.ref(), input.label(), Optional.empty());
@@ -247,7 +248,7 @@ final class UserJobs implements Jobs {
   @Override
   public JobProgress again(JobId id) {
     requireRunnable(id);
-    return censoredView(() -> jobs.again(id));
+    return redacted(() -> jobs.again(id));
   }
 
   @Override
@@ -262,12 +263,12 @@ final class UserJobs implements Jobs {
     if (!spec.outputBucket().equals(BucketName.RESULTS)) {
       output(spec.program(), spec.outputBucket(), spec.outputKey());
     }
-    return censoredView(() -> jobs.retryFailed(id));
+    return redacted(() -> jobs.retryFailed(id));
   }
 
   /// Checks the program and the inputs of an earlier job, and returns its spec.
   private JobSpec requireRunnable(JobId id) {
-    Explanation from = jobs.explain(requireOwn(id), Integer.MAX_VALUE);
+    Explanation from = jobs.explain(requireOwnedByCaller(id), Integer.MAX_VALUE);
     JobSpec computed = from.computed().spec();
     if (!permitted(computed.program(), computed.options()).equals(computed.program())
         || !from.inputs().stream()
@@ -286,28 +287,28 @@ final class UserJobs implements Jobs {
 
   @Override
   public Page<JobProgress> list(JobFilter filter, Optional<JobId> before, int limit) {
-    return isOther(filter.owner())
+    return isOtherAccount(filter.owner())
         ? new Page<>(List.of(), true)
         : jobs.list(new JobFilter(self(), filter.unfinished(), filter.run()), before, limit)
-            .map(UserJobs::censoredView);
+            .map(UserJobs::redacted);
   }
 
   @Override
   public JobCounts count(Optional<String> owner) {
-    return isOther(owner) ? JobCounts.NONE : jobs.count(self());
+    return isOtherAccount(owner) ? JobCounts.NONE : jobs.count(self());
   }
 
   private Optional<String> self() {
     return Optional.of(permissions.caller().id());
   }
 
-  private boolean isOther(Optional<String> owner) {
+  private boolean isOtherAccount(Optional<String> owner) {
     return owner.isPresent() && !owner.equals(self());
   }
 
   @Override
   public JobProgress cancel(JobId id) {
-    return censoredView(() -> jobs.cancel(requireOwn(id)));
+    return redacted(() -> jobs.cancel(requireOwnedByCaller(id)));
   }
 
   @Override
@@ -325,28 +326,26 @@ final class UserJobs implements Jobs {
     return jobs.instruction(name);
   }
 
-  private boolean isOwn(JobProgress progress) {
+  private boolean isOwnedByCaller(JobProgress progress) {
     return JobOwners.isOwner(permissions.caller(), progress.job().spec().owner());
   }
 
-  private JobId requireOwn(JobId id) {
+  private JobId requireOwnedByCaller(JobId id) {
     if (!permissions.owns(id)) {
       throw NotFoundErrors.job(id);
     }
     return id;
   }
 
-  private static JobProgress censoredView(Supplier<JobProgress> call) {
-    return censoredView(withRedactedErrors(call));
+  private static JobProgress redacted(Supplier<JobProgress> call) {
+    return redacted(withRedactedErrors(call));
   }
 
-  private static JobProgress censoredView(JobProgress progress) {
-    return progress.job().failure().isEmpty()
-        ? progress
-        : progress.with(censoredView(progress.job()));
+  private static JobProgress redacted(JobProgress progress) {
+    return progress.job().failure().isEmpty() ? progress : progress.with(redacted(progress.job()));
   }
 
-  private static JobInfo censoredView(JobInfo job) {
+  private static JobInfo redacted(JobInfo job) {
     return job.withMessages(AccessErrors::withRedactedErrors);
   }
 }

@@ -64,7 +64,7 @@ final class UserPermissions {
         bucket.equals(BucketName.RESULTS)
             ? right != Right.WRITE
             : bucket.equals(BucketName.LOGS) && right == Right.READ;
-    return allowedForJobOwner && job(key).filter(this::owns).isPresent();
+    return allowedForJobOwner && jobIdOf(key).filter(this::owns).isPresent();
   }
 
   /// Checks a permission, and returns the actual key that the user's key maps to (see
@@ -78,9 +78,9 @@ final class UserPermissions {
     if (may(right, bucket, key)) {
       return key;
     }
-    trail.refused(right, bucket, key);
+    trail.recordRefusal(right, bucket, key);
     requireVisible(bucket);
-    if (isOfJobs(bucket) && right != Right.WRITE && !may(Right.READ, bucket, key)) {
+    if (isResultsOrLogs(bucket) && right != Right.WRITE && !may(Right.READ, bucket, key)) {
       throw NotFoundErrors.object(bucket, key);
     }
     throw AccessErrors.missingPermission(right, bucket, key);
@@ -108,7 +108,7 @@ final class UserPermissions {
 
   boolean canSee(BucketName bucket) {
     return (bucket.system() && caller.limit().isEmpty())
-        ? isPersonal(bucket) || isOfJobs(bucket)
+        ? isPersonal(bucket) || isResultsOrLogs(bucket)
         : grants(bucket).findAny().isPresent();
   }
 
@@ -120,14 +120,14 @@ final class UserPermissions {
 
   /// Returns the parts of a bucket under `prefix` on which the user has some permission. Use it for
   /// a prefix that the user may not read as a whole.
-  List<VisibleListing.Part> partsUnder(BucketName bucket, String prefix) {
+  List<VisibleListing.Part> visiblePrefixesUnder(BucketName bucket, String prefix) {
     Stream<VisibleListing.Part> parts;
     if (!bucket.system()) {
       parts =
           grants(bucket)
               .map(grant ->
                   new VisibleListing.Part(grant.prefix(), grant.rights().contains(Right.READ)));
-    } else if (job(prefix).isEmpty()) {
+    } else if (jobIdOf(prefix).isEmpty()) {
       parts = partsOfJobs(bucket, prefix).stream();
     } else {
       parts = Stream.empty();
@@ -167,11 +167,11 @@ final class UserPermissions {
     return bucket.equals(BucketName.INPUTS) || bucket.equals(BucketName.PROGRAMS);
   }
 
-  private static boolean isOfJobs(BucketName bucket) {
+  private static boolean isResultsOrLogs(BucketName bucket) {
     return bucket.equals(BucketName.RESULTS) || bucket.equals(BucketName.LOGS);
   }
 
-  private static Optional<JobId> job(String key) {
+  private static Optional<JobId> jobIdOf(String key) {
     Matcher id = JOB_ID.matcher(key);
     return id.lookingAt() ? Optional.of(JobId.parse(id.group())) : Optional.empty();
   }

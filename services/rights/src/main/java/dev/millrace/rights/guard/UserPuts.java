@@ -56,11 +56,11 @@ final class UserPuts {
     }
     Optional<VersionId> mark = request.version();
     if (mark.isPresent()) {
-      Optional<ObjectInfo> before =
+      Optional<ObjectInfo> existing =
           current(ObjectRef.current(request.bucket(), key))
               .filter(found -> found.id().equals(id(mark.get(), found.id().value().high())));
-      if (before.isPresent()) {
-        return repeated(before.get(), mark.get(), body);
+      if (existing.isPresent()) {
+        return requireSameContent(existing.get(), mark.get(), body);
       }
     }
     return files.put(
@@ -88,7 +88,8 @@ final class UserPuts {
     return new VersionId(new Id128(high, ByteBuffer.wrap(hash).getLong()));
   }
 
-  private static ObjectInfo repeated(ObjectInfo stored, VersionId mark, InputStream body) {
+  private static ObjectInfo requireSameContent(
+      ObjectInfo stored, VersionId mark, InputStream body) {
     MessageDigest md5 = Digests.md5();
     try {
       body.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), md5));

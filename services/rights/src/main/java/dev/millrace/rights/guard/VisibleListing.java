@@ -65,7 +65,9 @@ final class VisibleListing {
   private ListPage fill(List<Part> parts) {
     for (Part part : parts) {
       Optional<String> folder = folderOf(part);
-      if (folder.isPresent() ? isPassed(folder.get()) : !part.readable() || isFullyListed(part)) {
+      if (folder.isPresent()
+          ? isAtOrBeforeCursor(folder.get())
+          : !part.readable() || isFullyListed(part)) {
         continue;
       }
       if (remainingEntries() == 0) {
@@ -91,12 +93,12 @@ final class VisibleListing {
         : Optional.of(part.prefix().substring(0, at + delimiter.length()));
   }
 
-  private boolean isPassed(String key) {
+  private boolean isAtOrBeforeCursor(String key) {
     return last.isPresent() && KEY_ORDER.compare(key, last.get().key()) <= 0;
   }
 
   private boolean isFullyListed(Part part) {
-    return isPassed(part.prefix()) && !last.orElseThrow().key().startsWith(part.prefix());
+    return isAtOrBeforeCursor(part.prefix()) && !last.orElseThrow().key().startsWith(part.prefix());
   }
 
   private int remainingEntries() {
@@ -124,7 +126,7 @@ final class VisibleListing {
                   entry.key().value(),
                   request.allVersions() ? Optional.of(entry.version()) : Optional.empty()));
     }
-    if (!page.commonPrefixes().isEmpty() && !isPassed(page.commonPrefixes().getLast())) {
+    if (!page.commonPrefixes().isEmpty() && !isAtOrBeforeCursor(page.commonPrefixes().getLast())) {
       last = Optional.of(new ListRequest.Cursor(page.commonPrefixes().getLast(), Optional.empty()));
     }
     return page.next().isEmpty();

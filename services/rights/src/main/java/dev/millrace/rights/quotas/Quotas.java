@@ -130,27 +130,27 @@ public final class Quotas {
                 scope,
                 it ->
                     new Quota(
-                        limit(request.limitBytes(), it.bytes()),
-                        limit(request.limitFiles(), it.files()),
+                        updatedLimit(request.limitBytes(), it.bytes()),
+                        updatedLimit(request.limitFiles(), it.files()),
                         it.accountId(),
                         "")),
-            audit.entry(
+            audit.entryAsChange(
                 caller,
                 "set-quota",
                 request.bucket()
-                    + words("size", request.limitBytes())
-                    + words("files", request.limitFiles()))));
+                    + describeLimit("size", request.limitBytes())
+                    + describeLimit("files", request.limitFiles()))));
     return ofBucket(request.bucket());
   }
 
   private AccountUsage ofAccount(User user) {
     requireCounted();
     QuotaScope scope = QuotaScope.ofAccount(user.id());
-    List<BucketName> older = legacyBuckets(user);
+    List<BucketName> legacy = legacyBuckets(user);
     long usedBytes =
         records.use(scope).bytes()
-            + older.stream().mapToLong(bucket -> records.use(QuotaScope.of(bucket)).bytes()).sum();
-    Stream<BucketName> noted =
+            + legacy.stream().mapToLong(bucket -> records.use(QuotaScope.of(bucket)).bytes()).sum();
+    Stream<BucketName> recordedBuckets =
         stored.quotas().entrySet().stream()
             .filter(it -> it.getValue().accountId().equals(user.id()))
             .flatMap(it -> it.getKey().bucket().stream());
@@ -159,7 +159,7 @@ public final class Quotas {
         usedBytes,
         records.quota(scope).bytes(),
         records.slots(user.id()),
-        Stream.concat(noted, older.stream()).sorted().toList());
+        Stream.concat(recordedBuckets, legacy.stream()).sorted().toList());
   }
 
   private AccountUsage setAccount(Caller caller, SetAccountQuota request) {
@@ -176,20 +176,20 @@ public final class Quotas {
                 QuotaScope.ofAccount(user.id()),
                 it ->
                     new Quota(
-                        limit(request.limitBytes(), it.bytes()),
+                        updatedLimit(request.limitBytes(), it.bytes()),
                         Optional.empty(),
                         "",
                         user.name())),
             QuotaRecords.setSlots(
                 user.id(),
-                limit(request.slots(), records.slots(user.id()).map(Long::valueOf))
+                updatedLimit(request.slots(), records.slots(user.id()).map(Long::valueOf))
                     .map(Math::toIntExact)),
-            audit.entry(
+            audit.entryAsChange(
                 caller,
                 "set-user-quota",
                 user.name()
-                    + words("size", request.limitBytes())
-                    + words("slots", request.slots()))));
+                    + describeLimit("size", request.limitBytes())
+                    + describeLimit("slots", request.slots()))));
     return ofAccount(user);
   }
 
@@ -230,14 +230,14 @@ public final class Quotas {
     Records.retry(() -> catalog.execute(new CatalogCommand.ChangeRecords(changes.get())));
   }
 
-  private static Optional<Long> limit(Optional<Long> requested, Optional<Long> before) {
+  private static Optional<Long> updatedLimit(Optional<Long> requested, Optional<Long> before) {
     if (requested.orElse(0L) < QuotaOperations.NO_LIMIT) {
       throw MillraceException.invalid("limit: it is negative: use 0 or more, or -1 for none");
     }
     return requested.or(() -> before).filter(value -> value != QuotaOperations.NO_LIMIT);
   }
 
-  private static String words(String name, Optional<Long> requested) {
+  private static String describeLimit(String name, Optional<Long> requested) {
     return requested
         .map(value -> " " + name + "=" + (value == QuotaOperations.NO_LIMIT ? "none" : value))
         .orElse("");

@@ -84,9 +84,10 @@ public final class StoredQuotas {
     return alerts;
   }
 
-  static Optional<String> warning(QuotaScope scope, Quota quota, StorageUse use, double from) {
+  static Optional<String> warning(
+      QuotaScope scope, Quota quota, StorageUse use, double thresholdShare) {
     double share = quota.share(use);
-    return share < from
+    return share < thresholdShare
         ? Optional.empty()
         : Optional.of(
             "%s has used %s of its quota"

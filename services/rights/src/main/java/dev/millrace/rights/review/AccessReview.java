@@ -47,7 +47,7 @@ final class AccessReview {
   private final Optional<ReviewTarget> reviewTarget;
   private final List<ReviewTarget> reviewTargets;
   private final List<User> users;
-  private final Map<String, String> names;
+  private final Map<String, String> accountNamesById;
 
   /// @param millrace acts with the permissions of the reviewer, who is an administrator
   AccessReview(Caller reviewer, Millrace millrace, S3Findings s3, Optional<String> place) {
@@ -61,11 +61,11 @@ final class AccessReview {
             .orElseGet(() ->
                 millrace.files().buckets().stream().map(it -> ReviewTarget.of(it.name())).toList());
     this.users = millrace.call(AccountOperations.LIST_USERS, Operation.NONE).users();
-    this.names = users.stream().collect(Collectors.toMap(User::id, User::name));
+    this.accountNamesById = users.stream().collect(Collectors.toMap(User::id, User::name));
   }
 
   void requireAccount(String name) {
-    if (!names.containsValue(name)) {
+    if (!accountNamesById.containsValue(name)) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_RECORD,
           "account '%s': no such account: run 'millrace users ls' to list them"
@@ -74,23 +74,29 @@ final class AccessReview {
   }
 
   Stream<AccessFinding> all() {
-    return Stream.of(ofS3(), ofLinks(), ofAccounts(), ofMachines(), ofBackups())
+    return Stream.of(
+            s3Findings(),
+            linkFindings(),
+            accountFindings(),
+            clientKeyAndVolunteerFindings(),
+            backupFindings())
         .flatMap(Function.identity());
   }
 
-  Stream<AccessFinding> ofS3() {
-    return reviewTargets.stream().flatMap(it -> s3.at(it, reviewer, names).stream());
+  Stream<AccessFinding> s3Findings() {
+    return reviewTargets.stream()
+        .flatMap(it -> s3.findAccess(it, reviewer, accountNamesById).stream());
   }
 
   List<String> denials() {
     return Stream.concat(
-            reviewTargets.stream().flatMap(it -> s3.denials(it, names).stream()),
+            reviewTargets.stream().flatMap(it -> s3.denials(it, accountNamesById).stream()),
             users.stream().flatMap(this::denials))
         .toList();
   }
 
   private Stream<String> denials(User user) {
-    return s3.ofAccount(user, reviewTargets).stream()
+    return s3.accountRules(user, reviewTargets).stream()
         .filter(it -> !it.allows())
         .map(it -> user.name() + " is denied " + Right.words(it.rights()) + " by " + it.detail())
         .distinct();
@@ -100,7 +106,7 @@ final class AccessReview {
     return reviewTarget.map(it -> it.overlaps(bucket, path)).orElse(true);
   }
 
-  private Stream<AccessFinding> ofAccounts() {
+  private Stream<AccessFinding> accountFindings() {
     List<AccessFinding> found = new ArrayList<>();
     found.add(
         nonAccountFinding(
@@ -121,7 +127,7 @@ final class AccessReview {
         found.add(of(user, Basis.ROLE, ALL, "", "administrator"));
       }
       found.addAll(of(user, Basis.RIGHT, user.grants(), "own right"));
-      s3.ofAccount(user, reviewTargets).stream()
+      s3.accountRules(user, reviewTargets).stream()
           .filter(S3Findings.AccountRule::allows)
           .forEach(it ->
               found.add(
@@ -140,21 +146,21 @@ final class AccessReview {
     return found.stream();
   }
 
-  private List<AccessFinding> of(User user, Basis by, List<Grant> grants, String detail) {
+  private List<AccessFinding> of(User user, Basis basis, List<Grant> grants, String detail) {
     return grants.stream()
         .filter(it -> overlaps(it.bucket(), it.prefix()))
-        .map(it -> of(user, by, it.rights(), it.bucket() + "/" + it.prefix(), detail))
+        .map(it -> of(user, basis, it.rights(), it.bucket() + "/" + it.prefix(), detail))
         .toList();
   }
 
   private static AccessFinding of(
-      User user, Basis by, Set<Right> rights, String where, String detail) {
-    return of(user, by, rights, where, detail, Optional.empty());
+      User user, Basis basis, Set<Right> rights, String where, String detail) {
+    return of(user, basis, rights, where, detail, Optional.empty());
   }
 
   private static AccessFinding of(
       User user,
-      Basis by,
+      Basis basis,
       Set<Right> rights,
       String where,
       String detail,
@@ -165,20 +171,20 @@ final class AccessReview {
             : Optional.of("the account is " + (user.enabled() ? "suspended" : "disabled"));
     return new AccessFinding(
         new AccessEntry(
-            Optional.empty(), user.name(), by, rights, where, detail, suspended, policy),
+            Optional.empty(), user.name(), basis, rights, where, detail, suspended, policy),
         user.name()::equals,
         Optional.empty());
   }
 
   private static AccessFinding nonAccountFinding(
-      String who, Basis by, Set<Right> rights, String where, String detail) {
+      String who, Basis basis, Set<Right> rights, String where, String detail) {
     return new AccessFinding(
-        new AccessEntry(Optional.empty(), who, by, rights, where, detail, Optional.empty()),
+        new AccessEntry(Optional.empty(), who, basis, rights, where, detail, Optional.empty()),
         _ -> false,
         Optional.empty());
   }
 
-  private Stream<AccessFinding> ofLinks() {
+  private Stream<AccessFinding> linkFindings() {
     List<AccessFinding> found = new ArrayList<>();
     Optional<String> after = Optional.empty();
     do {
@@ -224,7 +230,7 @@ final class AccessReview {
             () -> millrace.call(LinkOperations.REVOKE_LINK, new LinkOperations.LinkId(link.id()))));
   }
 
-  private Stream<AccessFinding> ofBackups() {
+  private Stream<AccessFinding> backupFindings() {
     return millrace.call(BackupOperations.STATUS, Operation.NONE).targets().stream()
         .map(it ->
             nonAccountFinding(
@@ -235,7 +241,7 @@ final class AccessReview {
                 "the snapshots at " + it.target()));
   }
 
-  private Stream<AccessFinding> ofMachines() {
+  private Stream<AccessFinding> clientKeyAndVolunteerFindings() {
     ClusterAdmin cluster = millrace.admin().cluster();
     List<ClientKey> keys = cluster.status().isPresent() ? cluster.clientKeys() : List.of();
     return Stream.concat(

@@ -57,7 +57,7 @@ public final class AccessReviews {
     AccessReview review = review(caller, request.place());
     request.user().ifPresent(review::requireAccount);
     return new AccessReport(
-        (request.onlyS3() ? review.ofS3() : review.all())
+        (request.onlyS3() ? review.s3Findings() : review.all())
             .filter(it -> request.user().map(it.concerns()::test).orElse(true))
             .map(AccessFinding::entry)
             .sorted(Comparator.comparing(AccessEntry::by).thenComparing(AccessEntry::who))
@@ -73,7 +73,7 @@ public final class AccessReviews {
         .orElseGet(() -> {
           List<AccessEntry> entries =
               review(caller, Optional.empty())
-                  .ofS3()
+                  .s3Findings()
                   .map(AccessFinding::entry)
                   .filter(it -> it.by() == Basis.PUBLIC && it.suspended().isEmpty())
                   .toList();

@@ -45,7 +45,7 @@ public record CredentialReset(
     Map<String, Long> revokedByKind = new TreeMap<>();
     replaceHomeToken.run();
     var _ = deleteAll(revokedByKind);
-    records.change(audit.entry(caller, "end-credentials", revokedByKind.toString()));
+    records.change(audit.entryAsChange(caller, "end-credentials", revokedByKind.toString()));
     KeyRotation rotation = admin.apply(caller).rotateKey();
     for (int round = 0; round < MAX_ROUNDS; round++) {
       Waits.uninterrupted(() -> Thread.sleep(CACHE_LIFETIME));

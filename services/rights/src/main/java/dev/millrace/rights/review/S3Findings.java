@@ -13,7 +13,8 @@ public interface S3Findings {
   ///
   /// @param reviewer the caller on whose behalf the access would be revoked
   /// @param accounts the account names, keyed by id
-  List<AccessFinding> at(ReviewTarget reviewTarget, Caller reviewer, Map<String, String> accounts);
+  List<AccessFinding> findAccess(
+      ReviewTarget reviewTarget, Caller reviewer, Map<String, String> accounts);
 
   /// The effect of an account's or group's policy on one bucket.
   ///
@@ -22,7 +23,7 @@ public interface S3Findings {
       boolean allows, Set<Right> rights, String where, String detail, String policy) {}
 
   /// Returns what the policies attached to an account allow and deny for these files and folders.
-  List<AccountRule> ofAccount(User user, List<ReviewTarget> reviewTargets);
+  List<AccountRule> accountRules(User user, List<ReviewTarget> reviewTargets);
 
   /// Describes each `Deny` statement that may apply to a file or folder.
   List<String> denials(ReviewTarget reviewTarget, Map<String, String> accounts);

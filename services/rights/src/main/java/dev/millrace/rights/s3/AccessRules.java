@@ -92,11 +92,11 @@ public final class AccessRules implements PolicyRules {
   /// Returns a bucket's rules. A cached "no such bucket" result is always rechecked.
   ///
   /// @throws MillraceException NO_SUCH_BUCKET
-  Rules of(BucketName bucket) {
-    return cache.get(bucket, this::read).orElseGet(() -> latest(bucket));
+  Rules cachedRules(BucketName bucket) {
+    return cache.get(bucket, this::read).orElseGet(() -> reloadRules(bucket));
   }
 
-  Rules latest(BucketName bucket) {
+  Rules reloadRules(BucketName bucket) {
     return cache
         .reload(bucket, this::read)
         .orElseThrow(() ->
@@ -114,7 +114,7 @@ public final class AccessRules implements PolicyRules {
         ErrorCode.NO_SUCH_BUCKET,
         () -> {
           long id = catalog.query(new CatalogQuery.GetBucket(bucket)).id();
-          Stored stored = inForce(records.get(KIND, bucket.value()), id);
+          Stored stored = storedOrDefault(records.get(KIND, bucket.value()), id);
           BucketAccess access = stored.access;
           return new Rules(
               access,
@@ -134,7 +134,7 @@ public final class AccessRules implements PolicyRules {
                 .findAny());
   }
 
-  private static Stored inForce(Optional<Row<Stored>> row, long bucketId) {
+  private static Stored storedOrDefault(Optional<Row<Stored>> row, long bucketId) {
     return row.map(Row::value)
         .filter(it -> it.bucketId == bucketId)
         .orElse(new Stored(bucketId, BucketAccess.NONE, Optional.empty()));
@@ -147,17 +147,17 @@ public final class AccessRules implements PolicyRules {
   }
 
   /// Whether the cluster has been upgraded far enough that all nodes respect a bucket's dialect.
-  boolean hasDialects() {
-    return records.inForce(FeatureFormat.MOVES);
+  boolean supportsDialects() {
+    return records.isFormatEnabled(FeatureFormat.MOVES);
   }
 
   /// Whether a bucket has a policy, or an ACL that grants access to anyone but its owner.
   public boolean mayAdmitOthers(BucketName bucket) {
-    BucketAccess access = of(bucket).access();
+    BucketAccess access = cachedRules(bucket).access();
     return access.policy().isPresent() || access.acl().grantsToOthers();
   }
 
-  /// Sets the dialect of a bucket. Fails with UNSUPPORTED unless [#hasDialects] is true.
+  /// Sets the dialect of a bucket. Fails with UNSUPPORTED unless [#supportsDialects] is true.
   void setDialect(BucketName bucket, Dialect dialect, RecordChange auditEntry) {
     records.requireFormat(FeatureFormat.MOVES);
     store(bucket, it -> new Stored(it.bucketId, it.access, Optional.of(dialect)), auditEntry);
@@ -169,7 +169,7 @@ public final class AccessRules implements PolicyRules {
       Records.retry(() -> {
         long id = catalog.query(new CatalogQuery.GetBucket(bucket)).id();
         Optional<Row<Stored>> row = records.get(KIND, bucket.value());
-        Stored next = change.apply(inForce(row, id));
+        Stored next = change.apply(storedOrDefault(row, id));
         records.change(
             row.map(read -> KIND.replace(read, next))
                 .orElseGet(() -> KIND.create(bucket.value(), next)),
@@ -180,7 +180,7 @@ public final class AccessRules implements PolicyRules {
     }
   }
 
-  void forget() {
+  void clearCache() {
     cache.clear();
   }
 
@@ -189,16 +189,16 @@ public final class AccessRules implements PolicyRules {
   /// may apply anywhere in the grant's folder, and a bucket policy's if it may apply anywhere in
   /// the bucket.
   @Override
-  public Caller outsideS3(Caller caller, AttachedPolicies.OfAccount attached) {
+  public Caller withGrantsOutsideS3(Caller caller, AttachedPolicies.OfAccount attached) {
     Policy accountPolicy = Policy.of(attached);
     return caller.withGrants(
-        Stream.concat(caller.grants().stream(), allowed(caller, accountPolicy))
+        Stream.concat(caller.grants().stream(), grantsFromPolicy(caller, accountPolicy))
             .map(grant -> withoutDenied(caller, accountPolicy, grant))
             .filter(grant -> !grant.rights().isEmpty())
             .toList());
   }
 
-  private Stream<Grant> allowed(Caller caller, Policy accountPolicy) {
+  private Stream<Grant> grantsFromPolicy(Caller caller, Policy accountPolicy) {
     return accountPolicy.statements().isEmpty()
         ? Stream.empty()
         : CatalogQuery.ListBuckets.all(catalog::query)
@@ -219,7 +219,7 @@ public final class AccessRules implements PolicyRules {
     ACTIONS.forEach((right, actions) -> {
       Caller asking = right == Right.SHARE ? caller.withConfidential(false) : caller;
       if (Stream.concat(
-              ofBucket.denials(asking).flatMap(Policy.Statement::namedActions),
+              ofBucket.denials(asking).flatMap(Policy.Statement::coveredActions),
               accountPolicy.denials(asking).flatMap(it -> it.actionsAt(reviewTarget)))
           .anyMatch(actions::contains)) {
         rights.remove(right);
@@ -244,12 +244,12 @@ public final class AccessRules implements PolicyRules {
   }
 
   @Override
-  public void checkOfAccount(String json) {
+  public void validateAccountPolicy(String json) {
     MinioPolicy.check(json);
   }
 
   @Override
-  public void checkOfKey(String json) {
-    PolicyCheck.require(Policy.ofKey(json), Optional.empty());
+  public void validateKeyPolicy(String json) {
+    PolicyCheck.requireEffectiveDenies(Policy.parseKeyPolicy(json), Optional.empty());
   }
 }

@@ -62,28 +62,30 @@ public record BucketFindings(
   }
 
   @Override
-  public List<AccessFinding> at(
+  public List<AccessFinding> findAccess(
       ReviewTarget reviewTarget, Caller reviewer, Map<String, String> accounts) {
     BucketName bucket = reviewTarget.bucket();
     var scope =
         new Scope(
             reviewTarget,
-            rules.latest(bucket),
+            rules.reloadRules(bucket),
             accounts,
-            disabledCapabilities.publicAccessOff(),
+            disabledCapabilities.isPublicAccessDisabled(),
             (what, change) ->
                 rules.change(
-                    bucket, change, audit.entry(reviewer, "end-access", bucket + " " + what)));
+                    bucket,
+                    change,
+                    audit.entryAsChange(reviewer, "end-access", bucket + " " + what)));
     List<AccessFinding> found = new ArrayList<>(PolicyFindings.allowed(scope));
     found.addAll(new AclFindings(scope, catalog, access.as(reviewer).files()).all());
     return found;
   }
 
   @Override
-  public List<AccountRule> ofAccount(User user, List<ReviewTarget> reviewTargets) {
+  public List<AccountRule> accountRules(User user, List<ReviewTarget> reviewTargets) {
     List<AccountRule> found = new ArrayList<>();
     for (AttachedPolicies.Attached it : attached.of(user.id(), user.name()).policies()) {
-      Policy policy = Policy.ofAccount(it.json());
+      Policy policy = Policy.parseAccountPolicy(it.json());
       String name =
           "the policy '%s' of %s"
               .formatted(
@@ -123,11 +125,11 @@ public record BucketFindings(
 
   @Override
   public List<String> denials(ReviewTarget reviewTarget, Map<String, String> accounts) {
-    AccessRules.Rules known = rules.of(reviewTarget.bucket());
-    return PolicyFindings.denials(
+    AccessRules.Rules bucketRules = rules.cachedRules(reviewTarget.bucket());
+    return PolicyFindings.describeDenials(
         reviewTarget,
-        known.policy(),
+        bucketRules.policy(),
         accounts,
-        known.usesMinioDialect() ? "anonymous callers" : "everyone");
+        bucketRules.usesMinioDialect() ? "anonymous callers" : "everyone");
   }
 }

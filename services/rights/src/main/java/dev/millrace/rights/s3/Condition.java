@@ -99,7 +99,7 @@ record Condition(
   }
 
   /// Whether only certain addresses or accounts pass, so that the statement is not public.
-  boolean restricts() {
+  boolean restrictsCallers() {
     return !negated
         && !ifExists
         && !forAll

@@ -70,7 +70,7 @@ record DisabledCapabilityCheck(DisabledCapabilities disabledCapabilities) {
     List<Policy.Statement> next = statements(bucket, after);
     boolean changesPublicPolicy =
         !next.equals(statements(bucket, before))
-            && next.stream().anyMatch(Policy.Statement::isOpen);
+            && next.stream().anyMatch(Policy.Statement::admitsUnlistedCallers);
     boolean liftsPublicAccessBlock =
         Stream.<Predicate<PublicAccessBlock>>of(
                 PublicAccessBlock::ignorePublicAcls, PublicAccessBlock::restrictPublicBuckets)

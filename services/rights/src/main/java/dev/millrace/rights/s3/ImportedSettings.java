@@ -91,15 +91,15 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
     Map<String, String> digests = new TreeMap<>(before.digests());
     SourceSettings sourceSettings =
         RecordJson.request(request.settings().getBytes(UTF_8), Map.of(), SourceSettings.class);
-    SourceSettings current = present(caller, bucket);
+    SourceSettings current = currentSettings(caller, bucket);
     List<SettingDifference> differences = new ArrayList<>();
     boolean fromMinio = request.dialect().equals(Optional.of(Dialect.MINIO));
-    boolean asAtMinio = rules.latest(bucket.name()).usesMinioDialect();
+    boolean usesMinioDialect = rules.reloadRules(bucket.name()).usesMinioDialect();
     if (fromMinio
-        && !asAtMinio
+        && !usesMinioDialect
         && sources.size() == 1
         && maySwitchDialect(request, current, digests)) {
-      asAtMinio = true;
+      usesMinioDialect = true;
       digests.put(DIALECT, Dialect.MINIO.name());
       current
           .policy()
@@ -126,7 +126,7 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
           refusal = Optional.of("it would also apply to files that were not imported");
         } else if (setting == BucketSetting.POLICY
             && sourceSettings.policy().isPresent()
-            && fromMinio != asAtMinio) {
+            && fromMinio != usesMinioDialect) {
           refusal =
               Optional.of(
                   "it would behave differently here, because the bucket's policy dialect differs from the source's: see 'millrace policies dialect'");
@@ -159,7 +159,7 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
         && (current.policy().isEmpty()
             ? !request.shared()
             : digest(policy, current).equals(digests.get(policy.name())))
-        && rules.hasDialects();
+        && rules.supportsDialects();
   }
 
   /// Whether changing a setting could remove, lock or publish files that were not imported.
@@ -178,8 +178,8 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
     };
   }
 
-  private SourceSettings present(Caller caller, Bucket bucket) {
-    BucketAccess granted = rules.latest(bucket.name()).access();
+  private SourceSettings currentSettings(Caller caller, Bucket bucket) {
+    BucketAccess granted = rules.reloadRules(bucket.name()).access();
     BucketRules stored = access.as(caller).bucketRules();
     return new SourceSettings(
         bucket.settings().versioning() == BucketSettings.Versioning.SUSPENDED,
@@ -200,7 +200,8 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
           case POLICY ->
               settings
                   .policy()
-                  .map(json -> ordered(RecordJson.read(json.getBytes(UTF_8), JsonNode.class)));
+                  .map(
+                      json -> canonicalForm(RecordJson.read(json.getBytes(UTF_8), JsonNode.class)));
           case CORS_RULES -> settings.cors();
           case LIFECYCLE_RULES -> settings.lifecycle();
           case BUCKET_TAGS ->
@@ -211,11 +212,11 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
 
   /// Returns a canonical form of a policy. Order is irrelevant in a policy, and MinIO lists the
   /// actions in a different order each time.
-  private static String ordered(JsonNode node) {
+  private static String canonicalForm(JsonNode node) {
     Stream<String> members =
         node.isObject()
-            ? node.properties().stream().map(it -> it.getKey() + ":" + ordered(it.getValue()))
-            : node.valueStream().map(ImportedSettings::ordered);
+            ? node.properties().stream().map(it -> it.getKey() + ":" + canonicalForm(it.getValue()))
+            : node.valueStream().map(ImportedSettings::canonicalForm);
     return node.isContainerNode()
         ? members.sorted().collect(Collectors.joining(",", "[", "]"))
         : node.toString();
@@ -276,7 +277,7 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
       Caller caller, BucketName bucket, Optional<BucketAccess.Policy> policy) {
     if (policy.filter(BucketAccess.Policy::open).isPresent()
         && rules
-            .latest(bucket)
+            .reloadRules(bucket)
             .access()
             .blocks(BucketAccess.PublicAccessBlock::blockPublicPolicy)) {
       throw new MillraceException(

@@ -12,7 +12,7 @@ final class MinioActions {
   /// has no ACLs, so ACL actions require access to the bucket policy.
   ///
   /// @param allows true for an `Allow` statement, false for a `Deny`
-  static Stream<S3Action> checked(S3Action action, boolean allows) {
+  static Stream<S3Action> actionsCheckedFor(S3Action action, boolean allows) {
     return switch (action) {
       case GET_OBJECT_VERSION -> Stream.of(S3Action.GET_OBJECT);
       case TAG_NEW_OBJECT -> allows ? Stream.of(S3Action.PUT_OBJECT) : Stream.empty();
@@ -38,15 +38,16 @@ final class MinioActions {
   /// policy, `DeleteObjectVersion` has no effect, and naming `GetObjectVersion` also covers
   /// `GetObject`.
   static Stream<S3Action> inBucketPolicy(S3Action action, Policy.Statement statement) {
-    Policy.Choice named = statement.actions();
-    boolean byVersion = !named.negated() && named.values().contains("s3:getobjectversion");
-    return checked(action, statement.allows())
+    Policy.Choice listedActions = statement.actions();
+    boolean byVersion =
+        !listedActions.negated() && listedActions.values().contains("s3:getobjectversion");
+    return actionsCheckedFor(action, statement.allows())
         .filter(it -> it != S3Action.DELETE_OBJECT_VERSION)
         .map(it -> it == S3Action.GET_OBJECT && byVersion ? S3Action.GET_OBJECT_VERSION : it);
   }
 
   /// Whether MinIO authorizes the action by the object's name, rather than only by the bucket's.
-  static boolean byObject(S3Action action) {
-    return checked(action, true).allMatch(it -> it.need().onObject());
+  static boolean isAuthorizedByObjectName(S3Action action) {
+    return actionsCheckedFor(action, true).allMatch(it -> it.need().onObject());
   }
 }

@@ -18,9 +18,10 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Translates a policy written for MinIO into the AWS-style language that [Policy#ofAccount]
-/// parses. Where an exact translation is impossible, an `Allow` is dropped and a `Deny` is widened,
-/// and each such difference is reported. Not thread-safe. See decision 109.
+/// Translates a policy written for MinIO into the AWS-style language that
+/// [Policy#parseAccountPolicy] parses. Where an exact translation is impossible, an `Allow` is
+/// dropped and a `Deny` is widened, and each such difference is reported. Not thread-safe. See
+/// decision 109.
 final class MinioPolicy {
   private static final Set<String> FIELDS =
       Set.of("Sid", "Effect", "Action", "NotAction", "Resource", "Condition");
@@ -68,11 +69,11 @@ final class MinioPolicy {
           .put("Resource", "*");
     }
     String translated = policy.result.toString();
-    var _ = Policy.ofAccount(translated);
+    var _ = Policy.parseAccountPolicy(translated);
     return translated;
   }
 
-  /// Implements [PolicyRules#checkOfAccount].
+  /// Implements [PolicyRules#validateAccountPolicy].
   static void check(String json) {
     String text = json.replace("${aws:userid}", Policy.USER_NAME);
     for (JsonNode statement : Policy.statementsIn(text)) {
@@ -100,12 +101,14 @@ final class MinioPolicy {
   }
 
   private static boolean isAction(String pattern) {
-    return isServed(pattern) || PolicyCheck.isOnlyAtAws(pattern) || ONLY_AT_MINIO.contains(pattern);
+    return matchesSupportedAction(pattern)
+        || PolicyCheck.matchesAwsOnlyAction(pattern)
+        || ONLY_AT_MINIO.contains(pattern);
   }
 
   /// Whether a pattern matches an action that Millrace supports. That includes `s3:tagnewobject`,
   /// which only Millrace has, so that a translated policy can be translated again.
-  private static boolean isServed(String pattern) {
+  private static boolean matchesSupportedAction(String pattern) {
     return pattern.equals(Policy.TAG_NEW_OBJECT)
         || Stream.of(S3Action.values()).anyMatch(it -> matches(pattern, it));
   }
@@ -113,7 +116,9 @@ final class MinioPolicy {
   private void add(JsonNode source) {
     boolean allows = source.path("Effect").asText().equals("Allow");
     List<String> unknown =
-        texts(source.path("Action")).stream().filter(pattern -> !isServed(pattern)).toList();
+        texts(source.path("Action")).stream()
+            .filter(pattern -> !matchesSupportedAction(pattern))
+            .toList();
     if (!unknown.isEmpty()) {
       reportDifference.accept(
           String.join(", ", unknown)
@@ -149,30 +154,31 @@ final class MinioPolicy {
         buckets.stream());
     addStatement(
         effectAndConditions,
-        actions.stream().filter(MinioActions::byObject),
+        actions.stream().filter(MinioActions::isAuthorizedByObjectName),
         resources.stream().filter(it -> it.matches("(?s).*(\\*.*|/.+)")));
     // These actions apply to objects here, but MinIO authorizes them by bucket, so the resource
     // becomes `BUCKET/*`. An Allow skips bucket patterns with a wildcard inside the name, which
     // could then also match part of a key.
     addStatement(
         effectAndConditions,
-        actions.stream().filter(it -> it.need().onObject() && !MinioActions.byObject(it)),
+        actions.stream()
+            .filter(it -> it.need().onObject() && !MinioActions.isAuthorizedByObjectName(it)),
         buckets.stream().filter(it -> !allows || it.matches("[^*?]*\\**")).map(it -> it + "/*"));
   }
 
   private static boolean coversAction(JsonNode source, boolean allows, S3Action action) {
-    List<String> named = texts(source.path("Action"));
+    List<String> listed = texts(source.path("Action"));
     List<String> excepted = texts(source.path("NotAction"));
-    if (named.isEmpty() && excepted.isEmpty()) {
+    if (listed.isEmpty() && excepted.isEmpty()) {
       throw Policy.invalid("a statement has no Action");
     }
-    return MinioActions.checked(action, allows)
-        .anyMatch(it -> (named.isEmpty() || has(named, it)) && !has(excepted, it));
+    return MinioActions.actionsCheckedFor(action, allows)
+        .anyMatch(it -> (listed.isEmpty() || covers(listed, it)) && !covers(excepted, it));
   }
 
   /// Whether the patterns cover the action. In MinIO, naming `GetObjectVersion` also covers
   /// `GetObject`.
-  private static boolean has(List<String> patterns, S3Action action) {
+  private static boolean covers(List<String> patterns, S3Action action) {
     return patterns.stream().anyMatch(it -> matches(it, action))
         || (action == S3Action.GET_OBJECT && patterns.contains("s3:GetObjectVersion"));
   }

@@ -33,13 +33,16 @@ record PermittedFiles(S3Permit permit) implements Files {
 
   @Override
   public void deleteBucket(BucketName name) {
-    permit.onBucket(name, S3Action.DELETE_BUCKET).files().deleteBucket(name);
+    permit.requireOnBucket(name, S3Action.DELETE_BUCKET).files().deleteBucket(name);
   }
 
   @Override
   public ObjectInfo stat(ObjectRef ref) {
     ObjectInfo info =
-        permit.onVersion(ref, S3Action.GET_OBJECT_ACL, S3Action.PUT_OBJECT_ACL).files().stat(ref);
+        permit
+            .requireOnVersion(ref, S3Action.GET_OBJECT_ACL, S3Action.PUT_OBJECT_ACL)
+            .files()
+            .stat(ref);
     permit.recordLookup(ref, info.ref());
     return info;
   }
@@ -49,12 +52,12 @@ record PermittedFiles(S3Permit permit) implements Files {
   @Override
   public ListPage list(ListRequest request) {
     S3Action action = request.allVersions() ? S3Action.LIST_BUCKET_VERSIONS : S3Action.LIST_BUCKET;
-    return permit.onKey(request.bucket(), request.prefix(), action).files().list(request);
+    return permit.requireOnKey(request.bucket(), request.prefix(), action).files().list(request);
   }
 
   @Override
   public List<ObjectRef> lost(List<ObjectRef> versions) {
-    List<Millrace> backends = versions.stream().map(permit::onListedOrRead).toList();
+    List<Millrace> backends = versions.stream().map(permit::requireListedOrReadable).toList();
     return backends.isEmpty() ? List.of() : backends.getFirst().files().lost(versions);
   }
 

@@ -63,7 +63,7 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
 
   @Override
   public Bucket createBucket(BucketName name, BucketSettings settings) {
-    return objects(permit.onBucket(name, CREATE_BUCKET)).createBucket(name, settings);
+    return objects(permit.requireOnBucket(name, CREATE_BUCKET)).createBucket(name, settings);
   }
 
   /// Object lock actions also authorize this call, because they first check whether the bucket has
@@ -71,7 +71,7 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
   @Override
   public Bucket bucket(BucketName name) {
     Millrace backend =
-        permit.onBucket(
+        permit.requireOnBucket(
             name,
             GET_BUCKET_LOCATION,
             GET_BUCKET_VERSIONING,
@@ -87,7 +87,7 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
   @Override
   public Bucket configure(BucketName name, UnaryOperator<BucketSettings> change) {
     Millrace backend =
-        permit.onBucket(
+        permit.requireOnBucket(
             name,
             PUT_BUCKET_VERSIONING,
             PUT_ENCRYPTION_CONFIGURATION,
@@ -99,17 +99,17 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
   private BucketSettings authorizeChanges(
       BucketName name, BucketSettings before, BucketSettings after) {
     if (before.versioning() != after.versioning()) {
-      permit.onBucket(name, PUT_BUCKET_VERSIONING);
+      permit.requireOnBucket(name, PUT_BUCKET_VERSIONING);
       if (after.replaces()) {
         permit.requireDestroy();
       }
     }
     if (!before.encryption().equals(after.encryption())) {
-      permit.onBucket(name, PUT_ENCRYPTION_CONFIGURATION);
+      permit.requireOnBucket(name, PUT_ENCRYPTION_CONFIGURATION);
     }
     if (before.objectLock() != after.objectLock()
         || !before.defaultRetention().equals(after.defaultRetention())) {
-      permit.onBucket(name, PUT_BUCKET_OBJECT_LOCK_CONFIGURATION);
+      permit.requireOnBucket(name, PUT_BUCKET_OBJECT_LOCK_CONFIGURATION);
     }
     return after;
   }
@@ -122,7 +122,7 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
 
   @Override
   public ObjectInfo copy(ObjectRef source, NewObject object, ObjectCondition condition) {
-    permit.onFound(source, GET_OBJECT);
+    permit.requireOnResolvedVersion(source, GET_OBJECT);
     requireReadFor(condition, ObjectRef.current(object.bucket(), object.key()));
     return authorizeWrite(object).copy(source, object, condition);
   }
@@ -134,18 +134,18 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
     String key = object.key().value();
     ObjectDetails details = object.details();
     if (!details.tags().isEmpty()) {
-      permit.onKey(bucket, key, TAG_NEW_OBJECT);
+      permit.requireOnKey(bucket, key, TAG_NEW_OBJECT);
     }
     if (details.lock().retention().isPresent()) {
-      permit.onKey(bucket, key, PUT_OBJECT_RETENTION);
+      permit.requireOnKey(bucket, key, PUT_OBJECT_RETENTION);
     }
     if (details.lock().legalHold()) {
-      permit.onKey(bucket, key, PUT_OBJECT_LEGAL_HOLD);
+      permit.requireOnKey(bucket, key, PUT_OBJECT_LEGAL_HOLD);
     }
     if (Acl.parse(details.acl()).filter(acl -> grantsToOthers(acl, bucket)).isPresent()) {
-      permit.onKey(bucket, key, SHARE_NEW_OBJECT);
+      permit.requireOnKey(bucket, key, SHARE_NEW_OBJECT);
     }
-    return objects(permit.onKey(bucket, key, PUT_OBJECT));
+    return objects(permit.requireOnKey(bucket, key, PUT_OBJECT));
   }
 
   private boolean grantsToOthers(Acl acl, BucketName bucket) {
@@ -156,7 +156,7 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
 
   private void requireReadFor(ObjectCondition condition, ObjectRef ref) {
     if (condition.revealsContent()) {
-      permit.onVersion(ref, GET_OBJECT);
+      permit.requireOnVersion(ref, GET_OBJECT);
     }
   }
 
@@ -166,8 +166,8 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
     // try created. Permission to write is enough for that.
     Millrace backend =
         permit.madeByUpload(ref)
-            ? permit.onKey(ref.bucket(), ref.key().value(), PUT_OBJECT)
-            : permit.onVersion(
+            ? permit.requireOnKey(ref.bucket(), ref.key().value(), PUT_OBJECT)
+            : permit.requireOnVersion(
                 ref, GET_OBJECT, GET_OBJECT_TAGGING, GET_OBJECT_RETENTION, GET_OBJECT_LEGAL_HOLD);
     Found found = objects(backend).find(ref);
     permit.recordLookup(ref, found.info().ref());
@@ -179,13 +179,13 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
 
       @Override
       public OpenObject open(ByteRange range, Optional<Bytes> customerKey) {
-        permit.onVersion(ref, GET_OBJECT);
+        permit.requireOnVersion(ref, GET_OBJECT);
         return found.open(range, customerKey);
       }
 
       @Override
       public InputStream stream(ByteRange range, Optional<Bytes> customerKey) {
-        permit.onVersion(ref, GET_OBJECT);
+        permit.requireOnVersion(ref, GET_OBJECT);
         return found.stream(range, customerKey);
       }
     };
@@ -195,12 +195,13 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
   public Deleted delete(ObjectRef ref, ObjectCondition condition, boolean bypassGovernance) {
     requireReadFor(condition, ref);
     requireBypass(bypassGovernance, ref);
-    return objects(permit.onVersion(ref, DELETE_OBJECT)).delete(ref, condition, bypassGovernance);
+    return objects(permit.requireOnVersion(ref, DELETE_OBJECT))
+        .delete(ref, condition, bypassGovernance);
   }
 
   private void requireBypass(boolean bypassGovernance, ObjectRef ref) {
     if (bypassGovernance) {
-      permit.onKey(ref.bucket(), ref.key().value(), BYPASS_GOVERNANCE_RETENTION);
+      permit.requireOnKey(ref.bucket(), ref.key().value(), BYPASS_GOVERNANCE_RETENTION);
     }
   }
 
@@ -209,13 +210,13 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
     Millrace backend =
         switch (amendment) {
           case Amendment.Tags(var tags) when tags.isEmpty() ->
-              permit.onVersion(ref, DELETE_OBJECT_TAGGING, PUT_OBJECT_TAGGING);
-          case Amendment.Tags _ -> permit.onVersion(ref, PUT_OBJECT_TAGGING);
-          case Amendment.Acl _ -> permit.onFound(ref, PUT_OBJECT_ACL);
-          case Amendment.LegalHold _ -> permit.onVersion(ref, PUT_OBJECT_LEGAL_HOLD);
+              permit.requireOnVersion(ref, DELETE_OBJECT_TAGGING, PUT_OBJECT_TAGGING);
+          case Amendment.Tags _ -> permit.requireOnVersion(ref, PUT_OBJECT_TAGGING);
+          case Amendment.Acl _ -> permit.requireOnResolvedVersion(ref, PUT_OBJECT_ACL);
+          case Amendment.LegalHold _ -> permit.requireOnVersion(ref, PUT_OBJECT_LEGAL_HOLD);
           case Amendment.Retain retain -> {
             requireBypass(retain.bypassGovernance(), ref);
-            yield permit.onVersion(ref, PUT_OBJECT_RETENTION);
+            yield permit.requireOnVersion(ref, PUT_OBJECT_RETENTION);
           }
         };
     return objects(backend).amend(ref, amendment);
@@ -229,7 +230,7 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
   @Override
   public MultipartUpload upload(BucketName bucket, ObjectKey key, VersionId id) {
     Millrace backend =
-        permit.onKey(
+        permit.requireOnKey(
             bucket, key.value(), PUT_OBJECT, ABORT_MULTIPART_UPLOAD, LIST_MULTIPART_UPLOAD_PARTS);
     permit.recordUploadVersion(new ObjectRef(bucket, key, Optional.of(id)));
     return new Upload(objects(backend).upload(bucket, key, id), bucket, key, this);
@@ -238,7 +239,7 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
   @Override
   public Page<ListedUpload> uploads(
       BucketName bucket, String prefix, Optional<ListRequest.Cursor> after, int limit) {
-    return objects(permit.onKey(bucket, prefix, LIST_BUCKET_MULTIPART_UPLOADS))
+    return objects(permit.requireOnKey(bucket, prefix, LIST_BUCKET_MULTIPART_UPLOADS))
         .uploads(bucket, prefix, after, limit);
   }
 
@@ -246,7 +247,7 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
       MultipartUpload upload, BucketName bucket, ObjectKey key, PermittedObjects objects)
       implements MultipartUpload {
     private MultipartUpload authorizedFor(S3Action action) {
-      objects.permit.onKey(bucket, key.value(), action);
+      objects.permit.requireOnKey(bucket, key.value(), action);
       return upload;
     }
 

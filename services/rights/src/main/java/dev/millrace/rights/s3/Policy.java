@@ -86,11 +86,11 @@ record Policy(List<Statement> statements) {
     Stream<S3Action> actionsAt(ReviewTarget reviewTarget) {
       boolean onBucket =
           resources.has(pattern -> Wildcards.match(pattern, reviewTarget.bucket().value()));
-      boolean onObjects = reachesObjects(resources, reviewTarget);
-      return namedActions().filter(action -> action.need().onObject() ? onObjects : onBucket);
+      boolean onObjects = mayMatchObjectsAt(resources, reviewTarget);
+      return coveredActions().filter(action -> action.need().onObject() ? onObjects : onBucket);
     }
 
-    Stream<S3Action> namedActions() {
+    Stream<S3Action> coveredActions() {
       return Stream.of(S3Action.values()).filter(this::has);
     }
 
@@ -103,10 +103,11 @@ record Policy(List<Statement> statements) {
 
     /// Whether the statement lets in callers that it does not name. Unlike [#isPublic], which
     /// follows AWS, this is true even if a condition limits those callers to certain addresses.
-    boolean isOpen() {
+    boolean admitsUnlistedCallers() {
       return allows
           && principals.values.contains("*")
-          && conditions.stream().noneMatch(it -> it.key().equals("aws:username") && it.restricts());
+          && conditions.stream()
+              .noneMatch(it -> it.key().equals("aws:username") && it.restrictsCallers());
     }
 
     boolean applies(
@@ -124,7 +125,7 @@ record Policy(List<Statement> statements) {
     boolean isPublic() {
       return allows
           && principals.values.contains("*")
-          && conditions.stream().noneMatch(Condition::restricts);
+          && conditions.stream().noneMatch(Condition::restrictsCallers);
     }
   }
 
@@ -139,7 +140,7 @@ record Policy(List<Statement> statements) {
 
   /// Whether the resources may match an object at `reviewTarget`. A user name variable is assumed
   /// to take whichever value gives a match.
-  static boolean reachesObjects(Choice resources, ReviewTarget reviewTarget) {
+  static boolean mayMatchObjectsAt(Choice resources, ReviewTarget reviewTarget) {
     String name = reviewTarget.bucket() + "/" + reviewTarget.prefix();
     if (resources.negated()) {
       return resources.has(pattern ->
@@ -187,24 +188,24 @@ record Policy(List<Statement> statements) {
   }
 
   /// Reads the policy of an access key, which has no principals and can name any bucket.
-  static Policy ofKey(String json) {
+  static Policy parseKeyPolicy(String json) {
     if (json.length() > MAX_KEY_POLICY_CHARS) {
       throw invalid("it has more than " + MAX_KEY_POLICY_CHARS + " characters");
     }
-    return ofAccount(json);
+    return parseAccountPolicy(json);
   }
 
   /// Parses all the policies of an account and merges them into one.
   static Policy of(AttachedPolicies.OfAccount attached) {
     return new Policy(
         attached.policies().stream()
-            .flatMap(it -> ofAccount(it.json()).statements.stream())
+            .flatMap(it -> parseAccountPolicy(it.json()).statements.stream())
             .toList());
   }
 
   /// Parses a policy of an account or a group. Like an access key's policy, it has no principals
   /// and can name any bucket.
-  static Policy ofAccount(String json) {
+  static Policy parseAccountPolicy(String json) {
     return parse(
         json,
         node -> {
@@ -339,9 +340,9 @@ record Policy(List<Statement> statements) {
     return node.properties();
   }
 
-  private static void requireFields(JsonNode node, Set<String> known) {
+  private static void requireFields(JsonNode node, Set<String> allowedFields) {
     for (var field : fields(node)) {
-      if (!known.contains(field.getKey())) {
+      if (!allowedFields.contains(field.getKey())) {
         throw invalid("the field '" + Text.printable(field.getKey()) + "' is not supported");
       }
     }

@@ -53,7 +53,7 @@ final class PolicyCheck {
   }
 
   /// Whether a pattern matches an action that Millrace lacks.
-  static boolean isOnlyAtAws(String pattern) {
+  static boolean matchesAwsOnlyAction(String pattern) {
     return Stream.concat(
             AWS_ONLY_BUCKET_SETTINGS.stream().flatMap(it -> Stream.of("Get" + it, "Put" + it)),
             AWS_ONLY_OBJECT_ACTIONS.stream())
@@ -63,7 +63,7 @@ final class PolicyCheck {
   /// Fails with INVALID_ARGUMENT if the policy has a `Deny` that can never match.
   ///
   /// @param bucket empty for an access key's policy
-  static void require(Policy policy, Optional<BucketName> bucket) {
+  static void requireEffectiveDenies(Policy policy, Optional<BucketName> bucket) {
     for (int i = 0; i < policy.statements().size(); i++) {
       Policy.Statement statement = policy.statements().get(i);
       Optional<String> fault =
@@ -99,7 +99,8 @@ final class PolicyCheck {
       if (kinds.isEmpty()) {
         return Optional.of(name + " matches no S3 action");
       }
-      if (kinds.stream().noneMatch(onObject -> reaches(statement.resources(), onObject, bucket))) {
+      if (kinds.stream()
+          .noneMatch(onObject -> canMatchResource(statement.resources(), onObject, bucket))) {
         return Optional.of(
             name
                 + " does not apply to any of its resources (actions on objects need BUCKET/*, and the others BUCKET)");
@@ -108,7 +109,7 @@ final class PolicyCheck {
     return Optional.empty();
   }
 
-  private static boolean reaches(
+  private static boolean canMatchResource(
       Policy.Choice resources, boolean onObjects, Optional<BucketName> bucket) {
     if (resources.negated()) {
       // For `NotResource`, test whether the patterns exclude everything, using a probe name that

@@ -47,7 +47,7 @@ final class PolicyFindings {
       BucketFindings.Scope scope, Policy.Statement statement, String principal) {
     BucketName bucket = scope.reviewTarget().bucket();
     boolean isWildcard = principal.equals("*");
-    boolean open = isWildcard && statement.isOpen();
+    boolean open = isWildcard && statement.admitsUnlistedCallers();
     String who =
         scope
             .accounts()
@@ -62,7 +62,7 @@ final class PolicyFindings {
             rights(statement, scope.reviewTarget()),
             bucket + "/",
             detail,
-            statement.isOpen()
+            statement.admitsUnlistedCallers()
                 ? scope.suspensionReason(
                     block -> block.restrictPublicBuckets() && statement.isPublic())
                 : Optional.empty());
@@ -78,11 +78,12 @@ final class PolicyFindings {
                         before.withPolicy(
                             before
                                 .policy()
-                                .flatMap(
-                                    it -> without(bucket, it, describe(statement), principal))))));
+                                .flatMap(it ->
+                                    withoutPrincipal(
+                                        bucket, it, describe(statement), principal))))));
   }
 
-  static List<String> denials(
+  static List<String> describeDenials(
       ReviewTarget reviewTarget,
       Policy policy,
       Map<String, String> accounts,
@@ -161,7 +162,7 @@ final class PolicyFindings {
 
   /// Removes a principal from the `Allow` statements that match `described`. Returns empty if no
   /// statement remains.
-  private static Optional<BucketAccess.Policy> without(
+  private static Optional<BucketAccess.Policy> withoutPrincipal(
       BucketName bucket, BucketAccess.Policy policy, String described, String principal) {
     List<Policy.Statement> statements = AccessRules.parse(bucket, policy).statements();
     ObjectNode root = RecordJson.read(policy.json().getBytes(UTF_8), ObjectNode.class);

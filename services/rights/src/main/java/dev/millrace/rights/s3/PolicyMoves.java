@@ -69,7 +69,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
     Set<Effect> effects = new LinkedHashSet<>();
     for (BucketName bucket :
         buckets(Stream.concat(move.sources().stream(), move.targets().stream()))) {
-      AccessRules.Rules stored = rules.latest(bucket);
+      AccessRules.Rules stored = rules.reloadRules(bucket);
       stored.access().policy().ifPresent(policy -> plan(move, bucket, policy, effects));
       if (stored.access().acl().grantsToOthers()
           && move.renames().stream()
@@ -82,7 +82,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
         .policies()
         .forEach((name, policies) -> {
           if (policies.stream()
-              .flatMap(json -> Policy.ofAccount(json).statements().stream())
+              .flatMap(json -> Policy.parseAccountPolicy(json).statements().stream())
               .flatMap(statement -> statement.resources().values().stream())
               .anyMatch(pattern -> move.renames().stream().anyMatch(it -> differs(pattern, it)))) {
             effects.add(differs(Text.printable(name)));
@@ -115,7 +115,8 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
                   .orElse(
                       new Effect(
                           Effect.RIGHT, Outcome.FOLLOWS, name + " will move with the files.")));
-        } else if (move.renames().stream().anyMatch(it -> differsIn(bucket, pattern, it))) {
+        } else if (move.renames().stream()
+            .anyMatch(it -> treatsDifferentlyInBucket(bucket, pattern, it))) {
           effects.add(differs(name));
         }
       }
@@ -140,7 +141,8 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
 
   /// Whether a bucket policy's pattern treats a file differently after a move. The policy never
   /// applies outside its bucket, whatever its patterns match.
-  private static boolean differsIn(BucketName bucket, String pattern, Renamed rename) {
+  private static boolean treatsDifferentlyInBucket(
+      BucketName bucket, String pattern, Renamed rename) {
     if (rename.from().bucket().equals(rename.to().bucket())) {
       return rename.from().bucket().equals(bucket) && differs(pattern, rename);
     }
@@ -164,7 +166,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
   }
 
   private static boolean reaches(String pattern, KeyScope scope) {
-    return Policy.reachesObjects(
+    return Policy.mayMatchObjectsAt(
         new Policy.Choice(List.of(pattern), false), ReviewTarget.of(scope));
   }
 
@@ -180,7 +182,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
       return Optional.empty();
     }
     var from = new KeyScope(bucket, path);
-    return move.target(from)
+    return move.newNameOf(from)
         .map(to -> new Exact(from, to, patterns.head() + to.path() + key.substring(path.length())));
   }
 
@@ -254,11 +256,13 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
       UnaryOperator<BucketAccess> change =
           access ->
               access.withPolicy(access.policy().map(it -> rewritten(move, bucket, it, rewrite)));
-      UncheckedVersionLookup.unlessMissing(() -> rules.latest(bucket).access())
+      UncheckedVersionLookup.unlessMissing(() -> rules.reloadRules(bucket).access())
           .filter(access -> !change.apply(access).equals(access))
           .ifPresent(_ ->
               rules.change(
-                  bucket, change, audit.entry(move.caller(), "move-policy", bucket.value())));
+                  bucket,
+                  change,
+                  audit.entryAsChange(move.caller(), "move-policy", bucket.value())));
     }
   }
 

@@ -48,15 +48,15 @@ public final class RestoredBuckets {
           Optional.ofNullable(remainingRecords.remove(name))
               .filter(it -> it.bucketId() == bucket.id())
               .orElse(new AccessRules.Stored(bucket.id(), BucketAccess.NONE, Optional.empty()));
-      BucketAccess closed =
+      BucketAccess restricted =
           withoutGrantedAccess(before.access(), withPublicFiles.contains(bucket.name()));
-      if (!closed.equals(before.access())) {
+      if (!restricted.equals(before.access())) {
         new Suspensions(restored)
             .suspend(
                 AccessRules.KIND,
                 name,
                 before,
-                before.with(closed),
+                before.with(restricted),
                 "what the policy and the ACLs of bucket " + name + " allow");
         changed.add(name);
       }
@@ -67,7 +67,7 @@ public final class RestoredBuckets {
   }
 
   private static BucketAccess withoutGrantedAccess(BucketAccess access, boolean hasPublicFiles) {
-    BucketAccess closed =
+    BucketAccess restricted =
         access
             .withPolicy(access.policy().flatMap(RestoredBuckets::onlyDenyStatements))
             .withAcl(
@@ -75,14 +75,14 @@ public final class RestoredBuckets {
     var block =
         access.block().orElse(new BucketAccess.PublicAccessBlock(false, false, false, false));
     return hasPublicFiles
-        ? closed.withBlock(
+        ? restricted.withBlock(
             Optional.of(
                 new BucketAccess.PublicAccessBlock(
                     block.blockPublicAcls(),
                     true,
                     block.blockPublicPolicy(),
                     block.restrictPublicBuckets())))
-        : closed;
+        : restricted;
   }
 
   private static Optional<BucketAccess.Policy> onlyDenyStatements(BucketAccess.Policy policy) {

@@ -48,22 +48,22 @@ final class S3Authorization {
   private final Caller caller;
   private final Attempt attempt;
   private final AccessRules.Rules rules;
-  private final Supplier<Optional<ObjectDetails>> object;
+  private final Supplier<Optional<ObjectDetails>> objectDetails;
   private final Bounds bounds;
   private final long nowMillis;
 
-  /// @param object called only if the outcome depends on the object's ACL or tags
+  /// @param objectDetails called only if the outcome depends on the object's ACL or tags
   S3Authorization(
       Caller caller,
       Attempt attempt,
       AccessRules.Rules rules,
-      Supplier<Optional<ObjectDetails>> object,
+      Supplier<Optional<ObjectDetails>> objectDetails,
       Bounds bounds,
       long nowMillis) {
     this.caller = caller;
     this.attempt = attempt;
     this.rules = rules;
-    this.object = object;
+    this.objectDetails = objectDetails;
     this.bounds = bounds;
     this.nowMillis = nowMillis;
   }
@@ -85,7 +85,7 @@ final class S3Authorization {
       return Verdict.DENIED;
     }
     if (allowedByRights()
-        || (withinLimit()
+        || (withinKeyLimit()
             && (allowedByAccountPolicy() || allowedByBucketPolicy() || allowedByAcl()))) {
       return Verdict.ALLOWED;
     }
@@ -114,7 +114,7 @@ final class S3Authorization {
 
   /// Whether the attempt is within the limit of the caller's key. The caller's grants always are,
   /// but access from policies and ACLs may not be.
-  private boolean withinLimit() {
+  private boolean withinKeyLimit() {
     return caller
         .limit()
         .map(limit ->
@@ -134,7 +134,7 @@ final class S3Authorization {
     return inBucketPolicy(it ->
         it.allows()
             && !(restricted && it.isPublic())
-            && !(it.isOpen() && bounds.publicAccessOff.getAsBoolean()));
+            && !(it.admitsUnlistedCallers() && bounds.publicAccessOff.getAsBoolean()));
   }
 
   /// Whether the bucket policy has a statement of this kind that applies to the attempt. If the
@@ -167,7 +167,10 @@ final class S3Authorization {
 
   private List<String> conditionValues(String key) {
     if (key.startsWith(EXISTING_TAG)) {
-      return object.get().map(it -> it.tags().get(key.substring(EXISTING_TAG.length()))).stream()
+      return objectDetails
+          .get()
+          .map(it -> it.tags().get(key.substring(EXISTING_TAG.length())))
+          .stream()
           .toList();
     }
     return switch (key) {
@@ -216,7 +219,7 @@ final class S3Authorization {
   }
 
   private boolean objectGrants(Acl.Permission permission) {
-    return object
+    return objectDetails
         .get()
         .flatMap(it -> Acl.parse(it.acl()))
         .filter(acl -> grants(acl, permission))

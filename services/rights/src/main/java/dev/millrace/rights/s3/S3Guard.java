@@ -99,8 +99,8 @@ public final class S3Guard implements S3Access {
   }
 
   /// Sets the policy dialect of the buckets that this gateway creates.
-  public void setPolicyDialect(Dialect ofGateway) {
-    dialect = ofGateway;
+  public void setPolicyDialect(Dialect gatewayDialect) {
+    dialect = gatewayDialect;
   }
 
   /// Sets a callback that discovers buckets and may create them. It runs before buckets are listed,
@@ -110,17 +110,17 @@ public final class S3Guard implements S3Access {
   }
 
   private AccessRules.Rules rulesOf(BucketName bucket) {
-    return Failures.emptyOn(ErrorCode.NO_SUCH_BUCKET, () -> rules.of(bucket))
+    return Failures.emptyOn(ErrorCode.NO_SUCH_BUCKET, () -> rules.cachedRules(bucket))
         .orElseGet(() -> {
           findBuckets.run();
-          return rules.of(bucket);
+          return rules.cachedRules(bucket);
         });
   }
 
   public void addTo(Handlers handlers) {
     handlers.add(
         PolicyOperations.DIALECT,
-        (_, it) -> new BucketDialect(it.bucket(), rules.latest(it.bucket()).dialect()));
+        (_, it) -> new BucketDialect(it.bucket(), rules.reloadRules(it.bucket()).dialect()));
     handlers.add(
         PolicyOperations.SET_DIALECT,
         (caller, it) -> {
@@ -131,11 +131,11 @@ public final class S3Guard implements S3Access {
 
   void setDialect(Caller caller, BucketName bucket, Dialect next) {
     String word = next.name().toLowerCase(Locale.ROOT);
-    rules.setDialect(bucket, next, audit.entry(caller, "set-dialect", bucket + " " + word));
+    rules.setDialect(bucket, next, audit.entryAsChange(caller, "set-dialect", bucket + " " + word));
   }
 
   private boolean expectsMinio(Caller caller) {
-    return dialect == Dialect.MINIO || imported(caller);
+    return dialect == Dialect.MINIO || isImportedFromMinio(caller);
   }
 
   @Override
@@ -145,7 +145,7 @@ public final class S3Guard implements S3Access {
 
   @Override
   public boolean hasMinioDialect(BucketName bucket) {
-    return rules.of(bucket).usesMinioDialect();
+    return rules.cachedRules(bucket).usesMinioDialect();
   }
 
   @Override
@@ -162,7 +162,7 @@ public final class S3Guard implements S3Access {
   @Override
   public Millrace administration(Caller caller) {
     if (!caller.administrator() || !accounts.isUnrestrictedAdministratorKey(caller.credential())) {
-      audit.refused(caller, "configure", "mc admin");
+      audit.recordDenial(caller, "configure", "mc admin");
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
           "mc admin: this key is restricted, or does not belong to an administrator: use the root key");
@@ -193,7 +193,7 @@ public final class S3Guard implements S3Access {
 
   @Override
   public Predicate<String> listedKeys(Caller caller, Attempt listing) {
-    return switch (decide(caller, listing, rules.of(listing.bucket()))) {
+    return switch (decide(caller, listing, rules.cachedRules(listing.bucket()))) {
       case ALLOWED -> _ -> true;
       case ALLOWED_IN_PART -> key -> caller.may(Right.READ, listing.bucket(), key);
       case DENIED -> throw denied();
@@ -226,13 +226,14 @@ public final class S3Guard implements S3Access {
     try {
       Millrace backend =
           attempt.action() == S3Action.CREATE_BUCKET
-              ? forNewBucket(caller, attempt)
-              : inBucket(caller, attempt);
-      capabilityCheck.checkAction(caller, attempt.action(), () -> object(attempt).isPresent());
+              ? authorizeBucketCreation(caller, attempt)
+              : authorizeInBucket(caller, attempt);
+      capabilityCheck.checkAction(
+          caller, attempt.action(), () -> objectDetails(attempt).isPresent());
       return backend;
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.ACCESS_DENIED && !PROBES.contains(attempt.action())) {
-        audit.refused(
+        audit.recordDenial(
             caller, auditActionName(attempt.action()), attempt.bucket() + "/" + attempt.key());
       }
       throw e;
@@ -251,7 +252,7 @@ public final class S3Guard implements S3Access {
     };
   }
 
-  private Millrace forNewBucket(Caller caller, Attempt attempt) {
+  private Millrace authorizeBucketCreation(Caller caller, Attempt attempt) {
     requireAccount(caller);
     S3Authorization authorization = authorization(caller, attempt, NO_RULES);
     // Tools such as rclone try to create their bucket before each upload. Let a caller with any
@@ -260,12 +261,12 @@ public final class S3Guard implements S3Access {
     if (authorization.hasAnyRight() && rules.exists(attempt.bucket())) {
       return uncheckedBackend(caller);
     }
-    if (caller.limit().isPresent() || !mayInNewBucket(caller, attempt)) {
+    if (caller.limit().isPresent() || !policiesAllowForNewBucket(caller, attempt)) {
       throw denied();
     }
     if (asksForAcl(attempt)
         && !expectsMinio(caller)
-        && !mayInNewBucket(
+        && !policiesAllowForNewBucket(
             caller, onBucket(S3Action.PUT_BUCKET_ACL, attempt.bucket(), attempt.context()))) {
       throw denied();
     }
@@ -281,11 +282,11 @@ public final class S3Guard implements S3Access {
 
   /// Any account may create a bucket, except that an account imported from MinIO needs a policy
   /// that allows it.
-  private boolean mayInNewBucket(Caller caller, Attempt attempt) {
+  private boolean policiesAllowForNewBucket(Caller caller, Attempt attempt) {
     S3Authorization authorization = authorization(caller, attempt, NO_RULES);
     return authorization.allowedByKeyPolicy()
         && !authorization.deniedByAccountPolicy()
-        && (!imported(caller) || authorization.allowedByAccountPolicy());
+        && (!isImportedFromMinio(caller) || authorization.allowedByAccountPolicy());
   }
 
   private static boolean asksForAcl(Attempt attempt) {
@@ -300,7 +301,7 @@ public final class S3Guard implements S3Access {
         .anyMatch(value -> !value.isEmpty() && !value.equals("private"));
   }
 
-  private boolean imported(Caller caller) {
+  private boolean isImportedFromMinio(Caller caller) {
     return accounts.attached().of(caller).imported();
   }
 
@@ -314,7 +315,7 @@ public final class S3Guard implements S3Access {
     return new Attempt(action, bucket, "", Optional.empty(), context);
   }
 
-  private Millrace inBucket(Caller caller, Attempt attempt) {
+  private Millrace authorizeInBucket(Caller caller, Attempt attempt) {
     if (attempt.action() == S3Action.DELETE_BUCKET) {
       findBuckets.run();
     }
@@ -324,7 +325,7 @@ public final class S3Guard implements S3Access {
       // Decide again without caches, because the caller may have just created the bucket, or
       // changed its policy, at another gateway.
       refreshedCaller = caller.signedIn() ? accounts.latestWithAccessKey(caller) : caller;
-      verdict = decide(refreshedCaller, attempt, rules.latest(attempt.bucket()));
+      verdict = decide(refreshedCaller, attempt, rules.reloadRules(attempt.bucket()));
     }
     if (verdict == S3Authorization.Verdict.DENIED && isPlainRead(refreshedCaller, attempt)) {
       var read =
@@ -335,7 +336,7 @@ public final class S3Guard implements S3Access {
               attempt.version(),
               attempt.context(),
               attempt.found());
-      verdict = decide(refreshedCaller, read, rules.of(attempt.bucket()));
+      verdict = decide(refreshedCaller, read, rules.cachedRules(attempt.bucket()));
     }
     return switch (verdict) {
       case ALLOWED -> uncheckedBackend(caller);
@@ -373,15 +374,15 @@ public final class S3Guard implements S3Access {
         caller,
         attempt,
         bucketRules,
-        () -> cachedDetails.computeIfAbsent(attempt, this::object),
+        () -> cachedDetails.computeIfAbsent(attempt, this::objectDetails),
         new S3Authorization.Bounds(
-            caller.policy().map(json -> keyPolicies.get(json, Policy::ofKey)),
+            caller.policy().map(json -> keyPolicies.get(json, Policy::parseKeyPolicy)),
             accountPolicy(caller),
-            accounts.disabledCapabilities()::publicAccessOff),
+            accounts.disabledCapabilities()::isPublicAccessDisabled),
         clock.currentMillis());
   }
 
-  private Optional<ObjectDetails> object(Attempt attempt) {
+  private Optional<ObjectDetails> objectDetails(Attempt attempt) {
     if (attempt.found().isPresent() || !attempt.action().need().onObject()) {
       return attempt.found();
     }
@@ -407,8 +408,9 @@ public final class S3Guard implements S3Access {
               Optional.empty(),
               key ->
                   key.equals("s3:prefix") ? List.of(attempt.key()) : attempt.context().apply(key));
-      if (decide(caller, listing, rules.of(attempt.bucket())) == S3Authorization.Verdict.ALLOWED
-          && object(attempt).isEmpty()) {
+      if (decide(caller, listing, rules.cachedRules(attempt.bucket()))
+              == S3Authorization.Verdict.ALLOWED
+          && objectDetails(attempt).isEmpty()) {
         return NotFoundErrors.object(attempt.bucket(), attempt.key());
       }
     }
@@ -463,11 +465,11 @@ public final class S3Guard implements S3Access {
 
   @Override
   public void own(Caller caller, Bucket bucket, Acl acl) {
-    if (!caller.administrator() && !imported(caller)) {
+    if (!caller.administrator() && !isImportedFromMinio(caller)) {
       accounts.grantAll(caller, bucket);
     }
     change(caller, bucket.name(), "set-bucket-acl", before -> before.withAcl(acl));
-    if (expectsMinio(caller) && rules.hasDialects()) {
+    if (expectsMinio(caller) && rules.supportsDialects()) {
       setDialect(caller, bucket.name(), Dialect.MINIO);
     }
   }
@@ -491,24 +493,26 @@ public final class S3Guard implements S3Access {
         before -> {
           BucketAccess after = change.apply(before);
           capabilityCheck.checkRuleChange(
-              caller, bucket, before, after, rules.latest(bucket).usesMinioDialect());
+              caller, bucket, before, after, rules.reloadRules(bucket).usesMinioDialect());
           return after;
         };
-    rules.change(bucket, checked, audit.entry(caller, action, bucket.value()));
+    rules.change(bucket, checked, audit.entryAsChange(caller, action, bucket.value()));
     accounts.invalidateCaches();
   }
 
   @Override
   public BucketAccess.Policy policy(BucketName bucket, String sent) {
     String json = Policy.withStandardId(sent);
-    Map<String, Optional<Acl.Grantee>> named = new TreeMap<>();
+    Map<String, Optional<Acl.Grantee>> granteesByName = new TreeMap<>();
     Policy policy =
         Policy.parse(
-            bucket, json, name -> named.computeIfAbsent(name, this::account).map(Acl.Grantee::id));
-    PolicyCheck.require(policy, Optional.of(bucket));
+            bucket,
+            json,
+            name -> granteesByName.computeIfAbsent(name, this::account).map(Acl.Grantee::id));
+    PolicyCheck.requireEffectiveDenies(policy, Optional.of(bucket));
     return new BucketAccess.Policy(
         json,
-        named.values().stream().flatMap(Optional::stream).toList(),
+        granteesByName.values().stream().flatMap(Optional::stream).toList(),
         policy.statements().stream().anyMatch(Policy.Statement::isPublic));
   }
 
@@ -520,7 +524,7 @@ public final class S3Guard implements S3Access {
   @Override
   public void changed() {
     accounts.invalidateCaches();
-    rules.forget();
+    rules.clearCache();
   }
 
   private static void requireAccount(Caller caller) {

@@ -73,23 +73,23 @@ final class S3Permit implements Millrace {
   }
 
   /// Requires one of these actions on a bucket, and returns the backend to call.
-  Millrace onBucket(BucketName bucket, S3Action... anyOf) {
+  Millrace requireOnBucket(BucketName bucket, S3Action... anyOf) {
     return require(bucket, anyOf, _ -> true);
   }
 
   /// Requires one of these actions on a key, or on the prefix of a listing.
-  Millrace onKey(BucketName bucket, String key, S3Action... anyOf) {
+  Millrace requireOnKey(BucketName bucket, String key, S3Action... anyOf) {
     return require(bucket, anyOf, it -> it.key().equals(key));
   }
 
   /// Requires one of these actions on the version that `ref` names. Allowing an action on the
   /// current version does not allow it on a named one, nor the other way round.
-  Millrace onVersion(ObjectRef ref, S3Action... anyOf) {
+  Millrace requireOnVersion(ObjectRef ref, S3Action... anyOf) {
     return require(ref.bucket(), withVersions(anyOf), it -> targets(it, ref));
   }
 
-  /// Like [#onVersion], but also accepts the exact version that a lookup has found.
-  Millrace onFound(ObjectRef ref, S3Action... anyOf) {
+  /// Like [#requireOnVersion], but also accepts the exact version that a lookup has found.
+  Millrace requireOnResolvedVersion(ObjectRef ref, S3Action... anyOf) {
     return require(
         ref.bucket(),
         withVersions(anyOf),
@@ -100,7 +100,7 @@ final class S3Permit implements Millrace {
   }
 
   /// Requires either a listing that may include this version, or permission to read it.
-  Millrace onListedOrRead(ObjectRef ref) {
+  Millrace requireListedOrReadable(ObjectRef ref) {
     boolean listing =
         attempt.action() == S3Action.LIST_BUCKET
             || attempt.action() == S3Action.LIST_BUCKET_VERSIONS;
@@ -109,10 +109,10 @@ final class S3Permit implements Millrace {
             ref.bucket(),
             new S3Action[] {attempt.action()},
             it -> ref.key().value().startsWith(it.key()))
-        : onFound(ref, GET_OBJECT);
+        : requireOnResolvedVersion(ref, GET_OBJECT);
   }
 
-  /// Notes the result of a look-up, for [#onFound].
+  /// Notes the result of a look-up, for [#requireOnResolvedVersion].
   void recordLookup(ObjectRef asked, ObjectRef exact) {
     resolved.add(new Resolved(asked, exact));
   }
@@ -127,7 +127,7 @@ final class S3Permit implements Millrace {
   }
 
   Acl.Grantee ownerOf(BucketName bucket) {
-    return rules.of(bucket).access().acl().owner();
+    return rules.cachedRules(bucket).access().acl().owner();
   }
 
   private static boolean targets(Attempt attempt, ObjectRef ref) {
@@ -172,29 +172,33 @@ final class S3Permit implements Millrace {
     return new BucketRules() {
       @Override
       public List<LifecycleRule> lifecycle(BucketName bucket) {
-        return onBucket(bucket, GET_LIFECYCLE_CONFIGURATION).bucketRules().lifecycle(bucket);
+        return requireOnBucket(bucket, GET_LIFECYCLE_CONFIGURATION).bucketRules().lifecycle(bucket);
       }
 
       // Reading or writing an object is enough here, because the response to a get or a put says
       // when the object expires.
       @Override
       public List<LifecycleRule> recentLifecycle(BucketName bucket) {
-        return onBucket(bucket, GET_OBJECT, PUT_OBJECT).bucketRules().recentLifecycle(bucket);
+        return requireOnBucket(bucket, GET_OBJECT, PUT_OBJECT)
+            .bucketRules()
+            .recentLifecycle(bucket);
       }
 
       @Override
       public void setLifecycle(BucketName bucket, List<LifecycleRule> next) {
-        onBucket(bucket, PUT_LIFECYCLE_CONFIGURATION).bucketRules().setLifecycle(bucket, next);
+        requireOnBucket(bucket, PUT_LIFECYCLE_CONFIGURATION)
+            .bucketRules()
+            .setLifecycle(bucket, next);
       }
 
       @Override
       public List<Tag> tags(BucketName bucket) {
-        return onBucket(bucket, GET_BUCKET_TAGGING).bucketRules().tags(bucket);
+        return requireOnBucket(bucket, GET_BUCKET_TAGGING).bucketRules().tags(bucket);
       }
 
       @Override
       public void setTags(BucketName bucket, List<Tag> tags) {
-        onBucket(bucket, PUT_BUCKET_TAGGING).bucketRules().setTags(bucket, tags);
+        requireOnBucket(bucket, PUT_BUCKET_TAGGING).bucketRules().setTags(bucket, tags);
       }
     };
   }

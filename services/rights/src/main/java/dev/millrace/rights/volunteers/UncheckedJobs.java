@@ -47,7 +47,7 @@ final class UncheckedJobs {
   }
 
   /// Returns the changes that delete a job's index entries, except for the volunteers in `staying`.
-  static List<RecordChange> unindex(JobId job, Sources before, List<String> staying) {
+  static List<RecordChange> deleteIndexEntries(JobId job, Sources before, List<String> staying) {
     return before.volunteers().stream()
         .filter(volunteer -> !staying.contains(volunteer))
         .map(volunteer -> INDEX.delete(key(volunteer, job)))

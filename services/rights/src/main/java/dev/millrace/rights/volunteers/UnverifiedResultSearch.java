@@ -159,7 +159,7 @@ public final class UnverifiedResultSearch {
   /// @return whether a search has more to do
   private synchronized boolean advance() {
     boolean pending = false;
-    for (Row<History> row : volunteers.suspended()) {
+    for (Row<History> row : volunteers.suspensionHistories()) {
       Search search = searches.computeIfAbsent(row.key(), _ -> new Search(row.value().name()));
       if (row.value().indexed() || indexOlderJobs(row, search)) {
         List.copyOf(search.reportedJobs.entrySet())
@@ -171,8 +171,8 @@ public final class UnverifiedResultSearch {
     return pending;
   }
 
-  private void searchPage(String volunteer, Search search) {
-    String prefix = UncheckedJobs.key(volunteer, "");
+  private void searchPage(String volunteerId, Search search) {
+    String prefix = UncheckedJobs.key(volunteerId, "");
     Page<Row<Entry>> page = records.list(INDEX, prefix, search.cursor, PAGE_JOBS);
     for (Row<Entry> row : page.entries()) {
       if (search.reportedJobs.size() == MAX_REPORTED_JOBS) {
@@ -226,14 +226,16 @@ public final class UnverifiedResultSearch {
     for (Job job : page.entries()) {
       if (job.endedMillis() >= history.createdMillis()
           && job.provenance().filter(from -> from.volunteers().unchecked() > 0).isPresent()) {
-        Sources known =
+        Sources recorded =
             records
                 .get(SOURCES, job.id().toString())
                 .map(Row::value)
                 .orElse(new Sources(List.of(), false));
-        if (!known.certain()) {
+        if (!recorded.certain()) {
           List<String> all =
-              Stream.concat(known.volunteers().stream(), Stream.of(row.key())).distinct().toList();
+              Stream.concat(recorded.volunteers().stream(), Stream.of(row.key()))
+                  .distinct()
+                  .toList();
           records.change(UncheckedJobs.put(job.id(), new Sources(all, false)));
         }
       }
@@ -255,7 +257,7 @@ public final class UnverifiedResultSearch {
       JobId job = JobId.parse(row.key());
       if (!inUse.contains(job) && isForgotten(job)) {
         List<RecordChange> changes =
-            new ArrayList<>(UncheckedJobs.unindex(job, row.value(), List.of()));
+            new ArrayList<>(UncheckedJobs.deleteIndexEntries(job, row.value(), List.of()));
         changes.add(SOURCES.delete(row.key()));
         records.change(changes);
       }

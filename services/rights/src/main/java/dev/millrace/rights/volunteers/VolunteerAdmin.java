@@ -80,8 +80,8 @@ public final class VolunteerAdmin {
 
   /// Sets the source of the TLS certificate fingerprint that invitations include. It is called once
   /// this gateway is listening.
-  public void setCertificateFingerprint(Supplier<Fingerprint> shown) {
-    fingerprint = () -> Optional.of(shown.get().text().replace(":", ""));
+  public void setCertificateFingerprint(Supplier<Fingerprint> certificateFingerprint) {
+    fingerprint = () -> Optional.of(certificateFingerprint.get().text().replace(":", ""));
   }
 
   /// Where clients reach this gateway.
@@ -108,7 +108,7 @@ public final class VolunteerAdmin {
           REPUTATIONS.create(id, VolunteerReputation.NEW),
           UncheckedJobs.HISTORIES.create(
               id, new UncheckedJobs.History(name, clock.currentMillis(), false, true)),
-          audit.entry(caller, "add-volunteer", name));
+          audit.entryAsChange(caller, "add-volunteer", name));
       return true;
     });
     String url = gateway.url().contains("[") ? "'" + gateway.url() + "'" : gateway.url();
@@ -155,7 +155,7 @@ public final class VolunteerAdmin {
               ? volunteers.suspension(row)
               : UncheckedJobs.HISTORIES.delete(id),
           PRESENCES.delete(id),
-          audit.entry(caller, "revoke-volunteer", name));
+          audit.entryAsChange(caller, "revoke-volunteer", name));
       return true;
     });
   }
@@ -170,7 +170,7 @@ public final class VolunteerAdmin {
     var allowed = new VolunteerRecords.Allowed(volunteers.bucketId(bucket));
     records.change(
         request.allowed() ? BUCKETS.put(bucket.value(), allowed) : BUCKETS.delete(bucket.value()),
-        audit.entry(
+        audit.entryAsChange(
             caller, request.allowed() ? "allow-volunteers" : "deny-volunteers", bucket.value()));
   }
 

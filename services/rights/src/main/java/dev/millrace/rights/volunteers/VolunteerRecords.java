@@ -162,7 +162,7 @@ public final class VolunteerRecords implements VolunteerLedger {
       List<RecordChange> changes = new ArrayList<>();
       for (Row<VolunteerReputation> row : records.all(REPUTATIONS, "")) {
         VolunteerId id = VolunteerId.parse(row.key());
-        VolunteerReputation now = after(row.value(), id, verdicts);
+        VolunteerReputation now = applyVerdicts(row.value(), id, verdicts);
         all.put(id, now);
         if (!now.equals(row.value())) {
           changes.add(REPUTATIONS.replace(row, now));
@@ -178,7 +178,7 @@ public final class VolunteerRecords implements VolunteerLedger {
     });
   }
 
-  private static VolunteerReputation after(
+  private static VolunteerReputation applyVerdicts(
       VolunteerReputation before, VolunteerId id, List<VolunteerVerdict> verdicts) {
     VolunteerReputation now = before;
     for (VolunteerVerdict verdict : verdicts) {
@@ -196,7 +196,8 @@ public final class VolunteerRecords implements VolunteerLedger {
     List<RecordChange> changes = new ArrayList<>();
     records
         .get(UncheckedJobs.SOURCES, job.toString())
-        .ifPresent(before -> changes.addAll(UncheckedJobs.unindex(job, before.value(), ids)));
+        .ifPresent(
+            before -> changes.addAll(UncheckedJobs.deleteIndexEntries(job, before.value(), ids)));
     if (!ids.isEmpty() || !changes.isEmpty()) {
       changes.addAll(UncheckedJobs.put(job, new UncheckedJobs.Sources(ids, true)));
       records.change(changes);
@@ -205,7 +206,7 @@ public final class VolunteerRecords implements VolunteerLedger {
 
   /// Returns the history record of every volunteer that was ever suspended. It first writes the
   /// record for any suspended volunteer that doesn't have one yet.
-  List<Row<History>> suspended() {
+  List<Row<History>> suspensionHistories() {
     Map<VolunteerId, VolunteerReputation> reputations = reputations();
     Map<String, Row<History>> known = histories();
     if (reputations.entrySet().stream()
@@ -259,7 +260,7 @@ public final class VolunteerRecords implements VolunteerLedger {
   }
 
   /// Returns the address that a gateway has recorded with [#advertise].
-  public Optional<GatewayAddress> advertised(NodeId gateway) {
+  public Optional<GatewayAddress> advertisedAddress(NodeId gateway) {
     return records.get(GATEWAYS, gateway.toString()).map(Row::value);
   }
 
@@ -268,10 +269,10 @@ public final class VolunteerRecords implements VolunteerLedger {
   /// no volunteers.
   public List<GatewayAddress> advertise(NodeId gateway, Supplier<GatewayAddress> address) {
     boolean hasVolunteers = !records.list(TOKENS, "", Optional.empty(), 1).entries().isEmpty();
-    if (hasVolunteers || records.inForce(FeatureFormat.RELEASE_07)) {
-      GatewayAddress own = address.get();
-      if (!advertised(gateway).equals(Optional.of(own))) {
-        records.change(GATEWAYS.put(gateway.toString(), own));
+    if (hasVolunteers || records.isFormatEnabled(FeatureFormat.RELEASE_07)) {
+      GatewayAddress currentAddress = address.get();
+      if (!advertisedAddress(gateway).equals(Optional.of(currentAddress))) {
+        records.change(GATEWAYS.put(gateway.toString(), currentAddress));
       }
     }
     return hasVolunteers

@@ -39,8 +39,8 @@ final class AccessRulesTest {
 
   @Test
   void aBucketWithoutRulesKeepsTheRightsOfItsUsers() {
-    assertThat(rules.of(LAB).access()).isEqualTo(BucketAccess.NONE);
-    assertThat(rules.outsideS3(ANNA, OfAccount.NONE).grants()).isEqualTo(GRANTS);
+    assertThat(rules.cachedRules(LAB).access()).isEqualTo(BucketAccess.NONE);
+    assertThat(rules.withGrantsOutsideS3(ANNA, OfAccount.NONE).grants()).isEqualTo(GRANTS);
   }
 
   @Test
@@ -61,8 +61,8 @@ final class AccessRulesTest {
   }
 
   private void assertRefused() {
-    assertThatThrownBy(() -> rules.of(LAB)).isInstanceOf(MillraceException.class);
-    assertThatThrownBy(() -> rules.outsideS3(ANNA, OfAccount.NONE))
+    assertThatThrownBy(() -> rules.cachedRules(LAB)).isInstanceOf(MillraceException.class);
+    assertThatThrownBy(() -> rules.withGrantsOutsideS3(ANNA, OfAccount.NONE))
         .isInstanceOf(MillraceException.class);
   }
 
@@ -71,9 +71,10 @@ final class AccessRulesTest {
     String json =
         "{'Statement':[{'Effect':'Allow','Action':'s3:PutObject','%s':'arn:aws:s3:::lab/secret/*'}]}"
             .replace('\'', '"');
-    assertThat(new PolicyGrants(Policy.ofAccount(json.formatted("Resource"))).allowed(LAB))
+    assertThat(new PolicyGrants(Policy.parseAccountPolicy(json.formatted("Resource"))).allowed(LAB))
         .containsExactly(new Grant("lab", "secret/", Set.of(Right.WRITE)));
-    assertThat(new PolicyGrants(Policy.ofAccount(json.formatted("NotResource"))).allowed(LAB))
+    assertThat(
+            new PolicyGrants(Policy.parseAccountPolicy(json.formatted("NotResource"))).allowed(LAB))
         .isEmpty();
   }
 }

@@ -110,7 +110,8 @@ final class ConditionTest {
   })
   void onlyFixedCallersMakeAStatementNotPublic(
       String operator, String key, String policy, boolean restricts) {
-    assertThat(Condition.parse(operator, key, values(policy)).restricts()).isEqualTo(restricts);
+    assertThat(Condition.parse(operator, key, values(policy)).restrictsCallers())
+        .isEqualTo(restricts);
   }
 
   @ParameterizedTest

@@ -34,9 +34,9 @@ final class PolicyFuzzTest extends FuzzTarget {
     Policy policy =
         json.contains("Principal")
             ? Policy.parse(new BucketName("lab"), json, Optional::of)
-            : Policy.ofAccount(MinioPolicy.translate(json, _ -> {}));
+            : Policy.parseAccountPolicy(MinioPolicy.translate(json, _ -> {}));
     for (Policy.Statement statement : policy.statements()) {
-      assertThat(statement.isPublic() && !statement.isOpen()).isFalse();
+      assertThat(statement.isPublic() && !statement.admitsUnlistedCallers()).isFalse();
       statement.resources().has(pattern -> Wildcards.match(pattern, "lab/" + "a".repeat(100)));
       statement.conditions().forEach(it -> it.holds(List.of("10.1.2.3", "7", "a/b"), text -> text));
     }

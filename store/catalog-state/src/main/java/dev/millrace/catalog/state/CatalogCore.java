@@ -52,13 +52,14 @@ public final class CatalogCore {
   /// The latest time of any entry, or 0 before the first entry that has one. It never decreases.
   public static long lastMillis(CatalogView view) {
     Rows rows = new Rows(view);
-    return Math.max(rows.last(Rows.Counter.TIME), rows.last(Rows.Counter.PEAK_TIME));
+    return Math.max(
+        rows.counterValue(Rows.Counter.TIME), rows.counterValue(Rows.Counter.PEAK_TIME));
   }
 
   /// Returns the feature format (the version of the stored data) that is in force: the highest of
   /// any executed entry, or the newest format if none has been recorded.
   public static int format(CatalogView view) {
-    long recordedFormat = new Rows(view).last(Rows.Counter.FORMAT);
+    long recordedFormat = new Rows(view).counterValue(Rows.Counter.FORMAT);
     return recordedFormat == 0 ? EntryCodec.FORMAT : Math.toIntExact(recordedFormat);
   }
 
@@ -81,14 +82,14 @@ public final class CatalogCore {
     var usage = new UsageCounter(overlay);
     RecordApplier applier = new RecordApplier(overlay, entry.format(), usage);
     if (entry.format() >= FeatureFormat.IDS
-        && entry.format() > new Rows(overlay).last(Rows.Counter.FORMAT)) {
+        && entry.format() > new Rows(overlay).counterValue(Rows.Counter.FORMAT)) {
       overlay.put(Table.META, Rows.Counter.FORMAT.key(), Keys.number(entry.format()));
       if (entry.format() >= FeatureFormat.INDEXES) {
         applier.indexJobs(); // A catalog with few jobs needs no further step.
         usage.countNextBatch();
       }
       if (entry.format() >= FeatureFormat.RELEASE_05) {
-        GapRows.begin(overlay, time.millis());
+        GapRows.beginRecording(overlay, time.millis());
       }
     }
 
@@ -104,7 +105,7 @@ public final class CatalogCore {
               : sessions.executeOnce(entry.ids().get(i), command, execution));
     }
     sessions.write();
-    usage.write();
+    usage.writeTotals();
     tables.write(overlay, position);
     return outcomes;
   }
@@ -114,8 +115,8 @@ public final class CatalogCore {
     if (entry.format() < FeatureFormat.TIME) {
       return entry.time();
     }
-    long before = new Rows(overlay).last(Rows.Counter.TIME);
-    EntryTime time = entry.time().after(before);
+    long before = new Rows(overlay).counterValue(Rows.Counter.TIME);
+    EntryTime time = entry.time().orderedAfter(before);
     if (time.millis() < before) {
       overlay.put(Table.META, Rows.Counter.PEAK_TIME.key(), Keys.number(lastMillis(overlay)));
     }
@@ -145,7 +146,7 @@ public final class CatalogCore {
     Outcome outcome =
         outcome(() -> {
           Object result = new CommandDecider(overlay, time, format, records).decide(command);
-          if (format < FeatureFormat.MOVES || !restores(command)) {
+          if (format < FeatureFormat.MOVES || !restoresOldVersion(command)) {
             usage.requireWithinQuotas(records);
           }
           return result;
@@ -159,16 +160,16 @@ public final class CatalogCore {
         GapRows.recordGaps(overlay, records);
       }
     }
-    return time.explain(outcome);
+    return time.explainLockRefusal(outcome);
   }
 
   /// Whether a command restores an old version. A restore is exempt from quotas, because otherwise
   /// only destroying files or old versions could free space for it.
-  private static boolean restores(CatalogCommand<?> command) {
+  private static boolean restoresOldVersion(CatalogCommand<?> command) {
     return switch (command) {
-      case CatalogCommand.WithRecords<?> with -> restores(with.command());
-      case IfReplaceable<?> guarded -> restores(guarded.command());
-      case CatalogCommand.IfCurrent<?> condition -> restores(condition.command());
+      case CatalogCommand.WithRecords<?> with -> restoresOldVersion(with.command());
+      case IfReplaceable<?> guarded -> restoresOldVersion(guarded.command());
+      case CatalogCommand.IfCurrent<?> condition -> restoresOldVersion(condition.command());
       case ObjectCommand.Put put -> put.restores();
       case CatalogCommand.CopyVersion copy ->
           !copy.bucket().system()
@@ -182,7 +183,7 @@ public final class CatalogCore {
   /// Refuses a command from a balancer that is no longer the primary, and counts it.
   private static Outcome refuseStale(long epoch, Overlay overlay) {
     Rows.Counter count = Rows.Counter.STALE_COMMANDS;
-    overlay.put(Table.META, count.key(), Keys.number(new Rows(overlay).last(count) + 1));
+    overlay.put(Table.META, count.key(), Keys.number(new Rows(overlay).counterValue(count) + 1));
     return new Outcome.Refused(
         ErrorCode.STALE_EPOCH,
         "balancer of epoch %s: it is not the primary any more: see 'millrace balancers'"

@@ -157,7 +157,8 @@ final class CommandDecider {
           "bucket '" + name + "': it already exists: use it or choose another name");
     }
     Bucket bucket =
-        new Bucket(rows.last(Rows.Counter.BUCKET) + 1, name, policy, timeMillis, false, settings);
+        new Bucket(
+            rows.counterValue(Rows.Counter.BUCKET) + 1, name, policy, timeMillis, false, settings);
     records.add(new CatalogRecord.BucketMade(bucket));
     return bucket;
   }
@@ -260,12 +261,12 @@ final class CommandDecider {
 
   /// Adds a version or delete marker without changing any of its fields.
   void append(Bucket bucket, ObjectVersion version) {
-    if (rows.place(version.id()).isPresent()) {
+    if (rows.findPlace(version.id()).isPresent()) {
       throw idTaken(version.id(), bucket.name(), version.key());
     }
     if (version instanceof StoredVersion stored
         && stored.stored().content() instanceof Content.Chunked(Manifest manifest)) {
-      refuseFreed(manifest);
+      requireChunksAvailable(manifest);
     }
     records.add(new CatalogRecord.VersionAdded(bucket.id(), version));
   }
@@ -289,7 +290,7 @@ final class CommandDecider {
       long createdMillis,
       Stored stored) {
     if (stored.content() instanceof Content.Chunked chunked) {
-      refuseFreed(chunked.manifest());
+      requireChunksAvailable(chunked.manifest());
     }
     StoredVersion version =
         new StoredVersion(
@@ -306,12 +307,12 @@ final class CommandDecider {
   }
 
   long nextSequence() {
-    return rows.last(Rows.Counter.SEQUENCE) + ++sequencesTaken;
+    return rows.counterValue(Rows.Counter.SEQUENCE) + ++sequencesTaken;
   }
 
   /// Returns the existing version or delete marker that has this id, if any.
   private Optional<ObjectVersion> findVersionOrMarker(Bucket bucket, ObjectKey key, VersionId id) {
-    Optional<Rows.Place> place = rows.place(id);
+    Optional<Rows.Place> place = rows.findPlace(id);
     if (place.isPresent() && !place.get().of(bucket.id(), key.utf8())) {
       throw idTaken(id, bucket.name(), key);
     }
@@ -327,18 +328,18 @@ final class CommandDecider {
   /// a lost volume, and those that were condemned (marked for deletion while nothing referred to
   /// them). Old condemnation marks are eventually dropped, so this also rejects uncommitted chunks
   /// that are old enough to have lost such a mark.
-  void refuseFreed(Manifest manifest) {
+  void requireChunksAvailable(Manifest manifest) {
     boolean tooOld =
         manifest.leasedMillis().isPresent()
-            && manifest.leasedMillis().getAsLong() < rows.last(Rows.Counter.PARDON);
+            && manifest.leasedMillis().getAsLong() < rows.counterValue(Rows.Counter.PARDON);
     long checkedVolume = 0;
     for (ChunkId chunk : RecordApplier.chunks(manifest)) {
       if (!chunk.inline() && chunk.volumeNumber() != checkedVolume) {
-        refuseLost(chunk.volume());
+        requireVolumeNotLost(chunk.volume());
         checkedVolume = chunk.volumeNumber();
       }
       if (rows.isGarbage(chunk)
-          || rows.condemned(chunk).isPresent()
+          || rows.condemnedAtMillis(chunk).isPresent()
           || (tooOld && rows.referenceCount(chunk) == 0)) {
         throw new MillraceException(
             ErrorCode.CHUNK_GONE,
@@ -347,7 +348,7 @@ final class CommandDecider {
     }
   }
 
-  private void refuseLost(VolumeId id) {
+  private void requireVolumeNotLost(VolumeId id) {
     Optional<Volume> volume = rows.volume(id);
     if (volume.isPresent() && volume.get().state() == Volume.State.LOST) {
       throw new MillraceException(
@@ -399,7 +400,7 @@ final class CommandDecider {
         instanceof StoredVersion version) {
       return version;
     }
-    StoredVersion source = source(copy.source());
+    StoredVersion source = requireStoredVersion(copy.source());
 
     return addVersion(target, copy.key(), copy.id(), timeMillis, copy.applyTo(source.stored()));
   }
@@ -407,7 +408,7 @@ final class CommandDecider {
   /// Returns the version that `ref` refers to, which must not be a delete marker.
   ///
   /// @throws MillraceException NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION
-  StoredVersion source(ObjectRef ref) {
+  StoredVersion requireStoredVersion(ObjectRef ref) {
     ObjectVersion version = ObjectRefs.find(rows, ref);
     if (version instanceof StoredVersion stored) {
       return stored;
@@ -418,7 +419,7 @@ final class CommandDecider {
   private Volume createVolume(CatalogCommand.CreateVolume create) {
     Volume volume =
         new Volume(
-            new VolumeId(rows.last(Rows.Counter.VOLUME) + 1),
+            new VolumeId(rows.counterValue(Rows.Counter.VOLUME) + 1),
             create.policy(),
             create.members(),
             Volume.State.OPEN,
@@ -466,14 +467,14 @@ final class CommandDecider {
     if (!unreferenced.isEmpty()) {
       // The time of a condemnation mark is later compared with the time at which a writer leased
       // its volume, so it must never decrease, even if the clock goes back.
-      long markMillis = Math.max(timeMillis, rows.last(Rows.Counter.PEAK_TIME));
+      long markMillis = Math.max(timeMillis, rows.counterValue(Rows.Counter.PEAK_TIME));
       records.add(new CatalogRecord.ChunksCondemned(unreferenced, markMillis));
     }
     return Set.copyOf(unreferenced);
   }
 
   private Done replaceChunks(CatalogCommand.ReplaceChunks replace) {
-    refuseFreed(replace.replacements());
+    requireChunksAvailable(replace.replacements());
     for (ObjectRef ref : replace.versions().stream().distinct().toList()) {
       rows.stored(ref)
           .map(old ->

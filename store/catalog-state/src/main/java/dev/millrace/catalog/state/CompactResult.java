@@ -99,7 +99,7 @@ record CompactResult(long number, long millis) {
       case CatalogCommand.CreateVolume _ -> rows.volume(new VolumeId(number)).orElseThrow();
       case CatalogCommand.CondemnChunks condemn ->
           condemn.chunks().stream()
-              .filter(chunk -> rows.condemned(chunk).isPresent())
+              .filter(chunk -> rows.condemnedAtMillis(chunk).isPresent())
               .collect(Collectors.toUnmodifiableSet());
       case CatalogCommand.RewrapKeys _ -> (int) number;
       case CatalogCommand.AcceptJob accept -> rows.requireJob(accept.id());
@@ -138,9 +138,9 @@ record CompactResult(long number, long millis) {
   /// version id, that version was the result.
   private StoredVersion committed(CatalogCommand.CommitVersion commit, Rows rows) {
     return rows.stored(ObjectRefs.of(commit.bucket(), commit.key(), commit.id()))
-        .filter(there ->
-            there.sequence() == number
-                && !there.stored().content().equals(commit.stored().content()))
+        .filter(existing ->
+            existing.sequence() == number
+                && !existing.stored().content().equals(commit.stored().content()))
         .orElseGet(() -> added(rows, commit.bucket(), commit.key(), commit.id(), commit.stored()));
   }
 

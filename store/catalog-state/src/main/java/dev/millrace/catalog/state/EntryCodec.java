@@ -37,7 +37,7 @@ public final class EntryCodec {
   /// Returns the lowest feature format that a cluster must be using before its log accepts a
   /// command. A master from an older release would stop at a command that it doesn't know. No
   /// cluster has a format older than [FeatureFormat#IDS].
-  public static int formatOf(CatalogCommand<?> command) {
+  public static int requiredFormat(CatalogCommand<?> command) {
     if (command instanceof CatalogCommand.CreateBucket(_, StoragePolicy.Erasure _)
         || command instanceof CatalogCommand.SetBucketPolicy(_, StoragePolicy.Erasure _, _)) {
       return FeatureFormat.RECORDS;
@@ -106,12 +106,12 @@ public final class EntryCodec {
               : FeatureFormat.RELEASE_05;
       case CatalogCommand.RequireFormat(int format) -> Math.max(FeatureFormat.MOVES, format);
       case CatalogCommand.WithRecords<?> with ->
-          Math.max(FeatureFormat.RECORDS, formatOf(with.command()));
+          Math.max(FeatureFormat.RECORDS, requiredFormat(with.command()));
       case IfReplaceable<?> _, PublishStep _ -> FeatureFormat.RELEASE_07;
       case CatalogCommand.IfCurrent<?> condition ->
-          Math.max(FeatureFormat.RECORDS, formatOf(condition.command()));
+          Math.max(FeatureFormat.RECORDS, requiredFormat(condition.command()));
       case CatalogCommand.Fenced<?> fenced ->
-          Math.max(FeatureFormat.JOBS, formatOf(fenced.command()));
+          Math.max(FeatureFormat.JOBS, requiredFormat(fenced.command()));
     };
   }
 
@@ -183,7 +183,7 @@ public final class EntryCodec {
   public static Entry read(byte[] bytes) {
     try {
       LogEntry message = LogEntry.parseFrom(bytes);
-      requireKnown(message.getFormat());
+      requireSupportedFormat(message.getFormat());
       List<CatalogCommand<?>> commands = new ArrayList<>(message.getCommandsCount());
       List<CommandId> ids = new ArrayList<>(message.getCommandsCount());
       for (Command command : message.getCommandsList()) {
@@ -204,11 +204,11 @@ public final class EntryCodec {
   /// Checks that this release knows an entry's format, without decoding the commands.
   ///
   /// @throws MillraceException as [#read]
-  public static void requireKnown(byte[] bytes) {
-    requireKnown((int) readNumberField(bytes, LogEntry.FORMAT_FIELD_NUMBER));
+  public static void requireSupportedFormat(byte[] bytes) {
+    requireSupportedFormat((int) readNumberField(bytes, LogEntry.FORMAT_FIELD_NUMBER));
   }
 
-  private static void requireKnown(int format) {
+  private static void requireSupportedFormat(int format) {
     if (Integer.compareUnsigned(format, FORMAT) > 0) {
       throw ValueCodec.newerReleaseError("a log entry of format " + format);
     }

@@ -32,7 +32,7 @@ public record EntryTime(long millis, OptionalLong earliestMillis) {
   /// Returns the time at which the entry is executed, given the previous entry's time. Timestamps
   /// stay in order if clocks differ only slightly, but go back if the previous one was clearly
   /// wrong.
-  EntryTime after(long lastMillis) {
+  EntryTime orderedAfter(long lastMillis) {
     boolean wasAhead =
         earliestMillis.isPresent() && lastMillis - millis > Clock.TOLERANCE.toMillis();
     return wasAhead ? this : new EntryTime(Math.max(lastMillis, millis), earliestMillis);
@@ -45,7 +45,7 @@ public record EntryTime(long millis, OptionalLong earliestMillis) {
 
   /// Extends an OBJECT_LOCKED refusal to explain why the lock still applies although the clock has
   /// passed its expiry.
-  CatalogCore.Outcome explain(CatalogCore.Outcome outcome) {
+  CatalogCore.Outcome explainLockRefusal(CatalogCore.Outcome outcome) {
     return outcome instanceof CatalogCore.Outcome.Refused(ErrorCode code, String message, _)
             && code == ErrorCode.OBJECT_LOCKED
             && millis - lockMillis() > Clock.TOLERANCE.toMillis()

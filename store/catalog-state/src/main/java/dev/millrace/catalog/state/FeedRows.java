@@ -65,12 +65,13 @@ final class FeedRows {
                 .map(head -> Keys.number(head.value().toArray()))
                 .orElse(0L);
     byte[] entry = FeedEntry.of(position, timeMillis, bucketId, version, added, origin).encode();
-    RecordRows.writeOwn(tables, FeedEntry.HEAD, bucket.value(), Optional.of(Keys.number(position)));
-    RecordRows.writeOwn(
+    RecordRows.writeWithoutRevision(
+        tables, FeedEntry.HEAD, bucket.value(), Optional.of(Keys.number(position)));
+    RecordRows.writeWithoutRevision(
         tables, FeedEntry.KIND, FeedEntry.recordKey(bucket, position), Optional.of(entry));
     if (position > FeedEntry.CAPACITY) {
       String oldest = FeedEntry.recordKey(bucket, position - FeedEntry.CAPACITY);
-      RecordRows.writeOwn(tables, FeedEntry.KIND, oldest, Optional.empty());
+      RecordRows.writeWithoutRevision(tables, FeedEntry.KIND, oldest, Optional.empty());
     }
   }
 

@@ -18,8 +18,8 @@ final class GapRows {
 
   /// Records that the versions that exist when gap recording starts may be preceded by gaps that
   /// were never recorded.
-  static void begin(Overlay tables, long timeMillis) {
-    if (new Rows(tables).last(Rows.Counter.SEQUENCE) > 0
+  static void beginRecording(Overlay tables, long timeMillis) {
+    if (new Rows(tables).counterValue(Rows.Counter.SEQUENCE) > 0
         && get(tables, HistoryGap.UNRECORDED).isEmpty()) {
       put(tables, HistoryGap.UNRECORDED, Optional.of(new HistoryGap(0, timeMillis)));
     }
@@ -41,7 +41,7 @@ final class GapRows {
     var rows = new Rows(tables);
     if (rows.requireBucket(removed.bucket()).settings().versioning()
             == BucketSettings.Versioning.OFF
-        || rows.place(removed.id()).isPresent()) {
+        || rows.findPlace(removed.id()).isPresent()) {
       return;
     }
     successor(rows, bucketId, removed)
@@ -95,6 +95,6 @@ final class GapRows {
   }
 
   private static void put(Overlay tables, String key, Optional<HistoryGap> gap) {
-    RecordRows.writeOwn(tables, HistoryGap.KIND, key, gap.map(HistoryGap::encode));
+    RecordRows.writeWithoutRevision(tables, HistoryGap.KIND, key, gap.map(HistoryGap::encode));
   }
 }

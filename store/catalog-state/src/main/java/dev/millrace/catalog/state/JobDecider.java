@@ -86,7 +86,7 @@ final class JobDecider {
       return existing.get();
     }
     rows.requireBucket(accept.spec().outputBucket());
-    boolean takesOver = accept.takeOver().filter(this::canReuseTasks).isPresent();
+    boolean reusesTasks = accept.takeOver().filter(this::canReuseTasks).isPresent();
     JobSpec spec = accept.spec().with(toStore(accept.spec().options()));
     Job job =
         Job.accepted(
@@ -94,11 +94,11 @@ final class JobDecider {
             spec,
             timeMillis,
             accept.sessionKey(),
-            takesOver
+            reusesTasks
                 ? accept.provenance()
                 : accept.provenance().map(Provenance::withNothingTaken));
     records.add(new CatalogRecord.JobSet(job));
-    if (takesOver) {
+    if (reusesTasks) {
       for (TaskResult result : accept.takeOver().orElseThrow().results()) {
         records.add(new CatalogRecord.TaskRecorded(job.id(), result));
       }
@@ -133,7 +133,9 @@ final class JobDecider {
         .withSandbox(keepSandbox ? options.sandbox() : Optional.empty())
         .withOverwrite(
             keepOverwrite
-                ? options.overwrite().map(it -> it.orCutoff(rows.last(Rows.Counter.SEQUENCE)))
+                ? options
+                    .overwrite()
+                    .map(it -> it.orCutoff(rows.counterValue(Rows.Counter.SEQUENCE)))
                 : Optional.empty());
   }
 
@@ -153,11 +155,11 @@ final class JobDecider {
   /// Whether a new job can reuse task results from an earlier job. The earlier job's result must
   /// still exist and contain all their chunks, which guarantees that the chunks haven't been freed.
   private boolean canReuseTasks(CatalogCommand.TakeOver takeOver) {
-    Optional<StoredVersion> reply = rows.stored(takeOver.answer());
-    if (reply.isEmpty()) {
+    Optional<StoredVersion> earlierResult = rows.stored(takeOver.answer());
+    if (earlierResult.isEmpty()) {
       return false;
     }
-    Set<ChunkId> existing = new HashSet<>(RecordApplier.chunks(reply.get()));
+    Set<ChunkId> existing = new HashSet<>(RecordApplier.chunks(earlierResult.get()));
     Set<Integer> tasks = new HashSet<>();
     return takeOver.results().stream()
         .allMatch(result ->
@@ -167,7 +169,7 @@ final class JobDecider {
 
   private StoredVersion input(ObjectRef ref) {
     try {
-      StoredVersion input = decider.source(ref);
+      StoredVersion input = decider.requireStoredVersion(ref);
       input.stored().details().encryption().require(Optional.empty());
       return input;
     } catch (MillraceException e) {
@@ -181,14 +183,14 @@ final class JobDecider {
   Done recordTasks(CatalogCommand.RecordTasks command) {
     Job job = rows.requireJob(command.id());
     Set<TaskId> added = new HashSet<>();
-    List<ChunkId> offered = new ArrayList<>();
+    List<ChunkId> unusedChunks = new ArrayList<>();
     for (TaskResult result : command.results()) {
       List<ChunkId> chunks = RecordApplier.chunks(result.output());
       boolean alreadyRecorded = !command.replacing() && rows.hasTask(job.id(), result.id());
       if (job.state().ended() || alreadyRecorded || !added.add(result.id())) {
-        offered.addAll(chunks);
+        unusedChunks.addAll(chunks);
       } else {
-        decider.refuseFreed(result.output());
+        decider.requireChunksAvailable(result.output());
         records.add(new CatalogRecord.TaskRecorded(job.id(), result));
       }
     }
@@ -198,7 +200,7 @@ final class JobDecider {
     recordHistory(job, command.history());
     // Offers the chunks of the ignored results for deletion. This comes last, after all of this
     // command's chunk references have been counted.
-    records.add(new CatalogRecord.ChunksOffered(offered));
+    records.add(new CatalogRecord.ChunksOffered(unusedChunks));
     return Done.DONE;
   }
 
@@ -219,7 +221,7 @@ final class JobDecider {
             ErrorCode.PRECONDITION_FAILED,
             "job " + job.id() + ": its result was published as files: download those files");
       }
-      return decider.source(
+      return decider.requireStoredVersion(
           new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output()));
     }
     requireNotEnded(job);
@@ -501,7 +503,7 @@ final class JobDecider {
           ErrorCode.PRECONDITION_FAILED,
           "job " + job.id() + ": it is still running: cancel it first");
     }
-    if (rows.inUse(job.id())) {
+    if (rows.hasDescendants(job.id())) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
           "job " + job.id() + ": its result still exists: remove that result first");

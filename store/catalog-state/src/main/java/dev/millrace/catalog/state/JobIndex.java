@@ -51,14 +51,14 @@ final class JobIndex {
   private JobIndex() {}
 
   /// Indexes the next batch of older jobs, and returns them.
-  static List<Job> extend(Overlay tables) {
+  static List<Job> indexNextBatch(Overlay tables) {
     List<Job> added = new ArrayList<>();
-    byte[] through = tables.get(Table.META, THROUGH);
-    if (through != null && through.length == 0) {
+    byte[] oldestIndexedKey = tables.get(Table.META, THROUGH);
+    if (oldestIndexedKey != null && oldestIndexedKey.length == 0) {
       return added;
     }
     try (CatalogView.RowCursor rows = tables.rows(Table.JOBS)) {
-      rows.seek(through == null ? NO_BYTES : Keys.after(through));
+      rows.seek(oldestIndexedKey == null ? NO_BYTES : Keys.after(oldestIndexedKey));
       byte[] last = NO_BYTES;
       for (int jobs = 0, inputs = 0;
           rows.valid() && jobs < STEP_JOBS && inputs < STEP_INPUTS;
@@ -77,14 +77,14 @@ final class JobIndex {
 
   /// Indexes a new or changed job. Call this before the job's row is written.
   static void set(Overlay tables, Job job) {
-    if (covers(tables, job.id())) {
+    if (isIndexed(tables, job.id())) {
       new Rows(tables).job(job.id()).ifPresent(old -> remove(tables, old));
       add(tables, job);
     }
   }
 
   static void forget(Overlay tables, Job job) {
-    if (covers(tables, job.id())) {
+    if (isIndexed(tables, job.id())) {
       remove(tables, job);
     }
   }
@@ -100,26 +100,27 @@ final class JobIndex {
   /// Marks a job that has lost a descendant as possibly unused. Checking for other descendants here
   /// would make deleting a result with many files take quadratic time.
   static void markMaybeUnused(Overlay tables, JobId id) {
-    if (covers(tables, id)) {
+    if (isIndexed(tables, id)) {
       tables.put(Table.META, Keys.join(UNUSED, Keys.job(id)), NO_BYTES);
     }
   }
 
-  private static boolean covers(CatalogView view, JobId id) {
-    byte[] through = view.get(Table.META, THROUGH);
-    return through != null
-        && (through.length == 0 || Arrays.compareUnsigned(Keys.job(id), through) <= 0);
+  private static boolean isIndexed(CatalogView view, JobId id) {
+    byte[] oldestIndexedKey = view.get(Table.META, THROUGH);
+    return oldestIndexedKey != null
+        && (oldestIndexedKey.length == 0
+            || Arrays.compareUnsigned(Keys.job(id), oldestIndexedKey) <= 0);
   }
 
   private static boolean complete(CatalogView view) {
-    byte[] through = view.get(Table.META, THROUGH);
-    return through != null && through.length == 0;
+    byte[] oldestIndexedKey = view.get(Table.META, THROUGH);
+    return oldestIndexedKey != null && oldestIndexedKey.length == 0;
   }
 
   private static void add(Overlay tables, Job job) {
     count(tables, job, 1);
     keys(job).forEach(key -> tables.put(Table.META, key, NO_BYTES));
-    if (job.state().ended() && !new Rows(tables).inUse(job.id())) {
+    if (job.state().ended() && !new Rows(tables).hasDescendants(job.id())) {
       tables.put(Table.META, Keys.join(UNUSED, Keys.job(job.id())), NO_BYTES);
     }
   }
@@ -132,7 +133,7 @@ final class JobIndex {
 
   private static void count(Overlay tables, Job job, int change) {
     for (Optional<String> scope : scopes(job)) {
-      JobCounts counts = stored(tables, scope).plus(job.state(), change);
+      JobCounts counts = storedCounts(tables, scope).plus(job.state(), change);
       if (counts.equals(JobCounts.NONE)) {
         tables.remove(Table.META, prefix("c", scope));
       } else {
@@ -160,10 +161,10 @@ final class JobIndex {
   }
 
   static Optional<JobCounts> counts(CatalogView view, Optional<String> owner) {
-    return complete(view) ? Optional.of(stored(view, owner)) : Optional.empty();
+    return complete(view) ? Optional.of(storedCounts(view, owner)) : Optional.empty();
   }
 
-  private static JobCounts stored(CatalogView view, Optional<String> owner) {
+  private static JobCounts storedCounts(CatalogView view, Optional<String> owner) {
     byte[] row = view.get(Table.META, prefix("c", owner));
     return row == null ? JobCounts.NONE : JobListCodec.counts(row);
   }
@@ -175,7 +176,7 @@ final class JobIndex {
     if (filter.equals(JobFilter.ALL) || !complete(view)) {
       return Optional.empty();
     }
-    JobCounts counts = stored(view, filter.owner());
+    JobCounts counts = storedCounts(view, filter.owner());
     return Optional.of(
         page(
             view,

@@ -21,9 +21,9 @@ public final class LostVersions {
   private LostVersions() {}
 
   /// Returns the versions in users' buckets that `diverged` gained after the last shared version,
-  /// and that `present` lacks. The oldest version of each key comes first.
-  public static List<ObjectRef> of(CatalogView diverged, CatalogView present) {
-    Rows rows = new Rows(present);
+  /// and that `current` lacks. The oldest version of each key comes first.
+  public static List<ObjectRef> of(CatalogView diverged, CatalogView current) {
+    Rows rows = new Rows(current);
     long[] lastShared = {0};
     forEach(
         diverged,
@@ -39,7 +39,7 @@ public final class LostVersions {
           if (version instanceof StoredVersion
               && version.sequence() > lastShared[0]
               && !version.bucket().system()
-              && rows.place(version.id()).isEmpty()) {
+              && rows.findPlace(version.id()).isEmpty()) {
             lost.add(new ObjectRef(version.bucket(), version.key(), Optional.of(version.id())));
           }
         });

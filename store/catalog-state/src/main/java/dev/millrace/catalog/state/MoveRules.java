@@ -103,19 +103,19 @@ final class MoveRules {
     List<ObjectVersion> history = history(source, key.from());
     ObjectVersion newest = requireExpected(key, history.stream().findFirst());
     history.forEach(version -> ObjectChecks.requireMovable(version, lockCheckMillis));
-    boolean live = newest instanceof StoredVersion;
-    if (!keepsVersions(target) && (history.size() > 1 || !live)) {
+    boolean isLiveFile = newest instanceof StoredVersion;
+    if (!keepsVersions(target) && (history.size() > 1 || !isLiveFile)) {
       throw ObjectChecks.historyRefused(from(key), target.name());
     }
     Optional<ObjectVersion> atDestination = state.find(target, key.to(), Optional.empty());
     Optional<VersionId> file =
         atDestination.filter(StoredVersion.class::isInstance).map(ObjectVersion::id);
-    Optional<VersionId> replaced = live ? file : Optional.empty();
+    Optional<VersionId> replaced = isLiveFile ? file : Optional.empty();
     if (!replaced.equals(key.replaced().map(KeyMove.Replaced::current))) {
       throw NotFoundErrors.changed(target.name(), key.to());
     }
     List<ObjectVersion> versionsToKeepOnTop =
-        !live && file.isPresent() ? history(target, key.to()) : List.of();
+        !isLiveFile && file.isPresent() ? history(target, key.to()) : List.of();
     // A key has at most one null version (one written without versioning). A moved version can
     // therefore stay null only if the destination has no null version, and won't get one. It would
     // get one if the replaced file's delete marker were stored as the null version.
@@ -130,8 +130,8 @@ final class MoveRules {
       for (ObjectVersion version : versionsToKeepOnTop.reversed()) {
         state.move(target, version, withSequence(version, state.nextSequence()));
       }
-      if (live) {
-        state.announce(newest, moved.getLast());
+      if (isLiveFile) {
+        state.announceMove(newest, moved.getLast());
       }
     };
   }

@@ -81,9 +81,9 @@ final class ObjectRules {
   /// of storage policy may have replaced the chunks since the copy read them.
   private static void requireCurrentChunks(Stored source, Stored copy) {
     if (source.key().equals(copy.key())
-        && source.content() instanceof Content.Chunked(Manifest now)
-        && copy.content() instanceof Content.Chunked(Manifest read)
-        && !now.extents().equals(read.extents())) {
+        && source.content() instanceof Content.Chunked(Manifest current)
+        && copy.content() instanceof Content.Chunked(Manifest copied)
+        && !current.extents().equals(copied.extents())) {
       throw new MillraceException(
           ErrorCode.CHUNK_GONE, "copy: its source was converted in the meantime: try again");
     }
@@ -97,7 +97,8 @@ final class ObjectRules {
     put.source()
         .ifPresent(source ->
             requireCurrentChunks(
-                stored(state.bucket(source.bucket()), source).stored(), put.stored()));
+                requireStoredVersion(state.bucket(source.bucket()), source).stored(),
+                put.stored()));
     if (!put.condition().equals(ObjectCondition.NONE)) {
       Optional<ObjectVersion> current =
           state.find(bucket, put.key(), Optional.empty()).filter(StoredVersion.class::isInstance);
@@ -133,7 +134,7 @@ final class ObjectRules {
 
   private StoredVersion amend(ObjectCommand.Amend amend) {
     Bucket bucket = state.bucket(amend.ref().bucket());
-    StoredVersion version = stored(bucket, amend.ref());
+    StoredVersion version = requireStoredVersion(bucket, amend.ref());
     ObjectDetails details = version.stored().details();
     ObjectLock lock = details.lock();
     ObjectDetails next =
@@ -157,7 +158,7 @@ final class ObjectRules {
     return amended;
   }
 
-  private StoredVersion stored(Bucket bucket, ObjectRef ref) {
+  private StoredVersion requireStoredVersion(Bucket bucket, ObjectRef ref) {
     ObjectVersion version =
         state
             .find(bucket, ref.key(), ref.version())

@@ -20,7 +20,7 @@ import java.util.Optional;
 /// Gives [ObjectRules] access to the catalog's buckets and file versions while it handles one
 /// command. Changes aren't applied to the tables directly, but are appended to `records`.
 record ObjectState(
-    CommandDecider versions, Rows rows, long timeMillis, List<CatalogRecord> records) {
+    CommandDecider decider, Rows rows, long timeMillis, List<CatalogRecord> records) {
   /// Returns a bucket. Fails with NO_SUCH_BUCKET.
   Bucket bucket(BucketName name) {
     return rows.requireBucket(name);
@@ -36,7 +36,7 @@ record ObjectState(
 
   /// Creates a bucket. Fails with BUCKET_EXISTS.
   Bucket create(BucketName name, StoragePolicy policy, BucketSettings settings) {
-    return versions.createBucket(name, policy, settings);
+    return decider.createBucket(name, policy, settings);
   }
 
   void replace(Bucket bucket) {
@@ -50,12 +50,12 @@ record ObjectState(
 
   /// Adds a version according to its bucket's settings.
   StoredVersion add(Bucket bucket, ObjectKey key, VersionId id, Stored stored) {
-    return versions.addVersion(bucket, key, id, timeMillis, stored);
+    return decider.addVersion(bucket, key, id, timeMillis, stored);
   }
 
   /// Adds a delete marker to a key, according to its bucket's settings.
   DeleteMarker addDeleteMarker(Bucket bucket, ObjectKey key, VersionId id) {
-    return versions.addDeleteMarker(new CatalogCommand.AddDeleteMarker(bucket.name(), key, id));
+    return decider.addDeleteMarker(new CatalogCommand.AddDeleteMarker(bucket.name(), key, id));
   }
 
   void remove(Bucket bucket, ObjectVersion version) {
@@ -64,13 +64,13 @@ record ObjectState(
 
   /// Allocates the sequence number for the next version.
   long nextSequence() {
-    return versions.nextSequence();
+    return decider.nextSequence();
   }
 
   /// Adds a version or delete marker unchanged, without replacing any other. It must already have
   /// the next sequence number.
   void append(Bucket bucket, ObjectVersion version) {
-    versions.append(bucket, version);
+    decider.append(bucket, version);
   }
 
   /// Replaces a version or delete marker in `bucket` with the same one under the next sequence
@@ -83,7 +83,7 @@ record ObjectState(
 
   /// Reports a rename in the change feeds, as a creation under the new name and a removal under the
   /// old one.
-  void announce(ObjectVersion before, ObjectVersion after) {
+  void announceMove(ObjectVersion before, ObjectVersion after) {
     records.add(new CatalogRecord.MoveAnnounced(before, after));
   }
 

@@ -118,13 +118,13 @@ public final class Overlay implements CatalogView {
 
     /// Compares a change's key with that of the base. The result is negative when the change is
     /// first.
-    private int order(Map.Entry<byte[], Optional<byte[]>> at) {
+    private int compareWithBase(Map.Entry<byte[], Optional<byte[]>> at) {
       return base.valid() ? Arrays.compareUnsigned(at.getKey(), base.key()) : -1;
     }
 
     private void skipRemoved() {
       while (change != null && change.getValue().isEmpty()) {
-        int order = order(change);
+        int order = compareWithBase(change);
         if (order > 0) {
           return;
         }
@@ -145,7 +145,7 @@ public final class Overlay implements CatalogView {
       if (change == null) {
         base.next();
       } else {
-        int order = order(change);
+        int order = compareWithBase(change);
         if (order >= 0) {
           base.next();
         }
@@ -158,12 +158,14 @@ public final class Overlay implements CatalogView {
 
     @Override
     public byte[] key() {
-      return change != null && order(change) <= 0 ? change.getKey() : base.key();
+      return change != null && compareWithBase(change) <= 0 ? change.getKey() : base.key();
     }
 
     @Override
     public byte[] value() {
-      return change != null && order(change) <= 0 ? change.getValue().orElseThrow() : base.value();
+      return change != null && compareWithBase(change) <= 0
+          ? change.getValue().orElseThrow()
+          : base.value();
     }
 
     @Override

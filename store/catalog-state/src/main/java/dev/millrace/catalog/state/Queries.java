@@ -62,8 +62,9 @@ public final class Queries {
               chunks(Table.GARBAGE, new byte[0], list.after(), list.limit());
           case CatalogQuery.ListChunks list ->
               chunks(Table.CHUNKS, Keys.volume(list.volume()), list.after(), Limits.PAGE_ENTRIES);
-          case CatalogQuery.KnownChunks known -> known(known.chunks());
-          case CatalogQuery.CountStaleCommands _ -> (int) rows.last(Rows.Counter.STALE_COMMANDS);
+          case CatalogQuery.KnownChunks known -> referencedOrGarbage(known.chunks());
+          case CatalogQuery.CountStaleCommands _ ->
+              (int) rows.counterValue(Rows.Counter.STALE_COMMANDS);
           case CatalogQuery.ListLeases _ -> LeaseRows.all(rows.view());
           case CatalogQuery.GetRegistry _ -> RegistryRow.read(rows.view());
           case CatalogQuery.GetRecord get -> RecordRows.get(rows.view(), get);
@@ -81,12 +82,12 @@ public final class Queries {
               rows.result(find.result())
                   .filter(result -> !rows.versions(result.location()).isEmpty());
           case CatalogQuery.FindReusableJobs find -> reusableJobs(find);
-          case CatalogQuery.FindAcls find -> withAcls(find);
-          case CatalogQuery.FindJobFile find -> fileOf(find.job());
-          case CatalogQuery.JobsInUse used -> used(used.jobs());
-          case CatalogQuery.VersionsToRewrap old -> toRewrap(old);
-          case CatalogQuery.LastSequence _ -> rows.last(Rows.Counter.SEQUENCE);
-          case CatalogQuery.CountSessions _ -> (int) rows.last(Rows.Counter.SESSION);
+          case CatalogQuery.FindAcls find -> versionsWithAcls(find);
+          case CatalogQuery.FindJobFile find -> findCurrentFileOfJob(find.job());
+          case CatalogQuery.JobsInUse used -> jobsInUse(used.jobs());
+          case CatalogQuery.VersionsToRewrap old -> versionsToRewrap(old);
+          case CatalogQuery.LastSequence _ -> rows.counterValue(Rows.Counter.SEQUENCE);
+          case CatalogQuery.CountSessions _ -> (int) rows.counterValue(Rows.Counter.SESSION);
         };
   }
 
@@ -128,7 +129,7 @@ public final class Queries {
     return List.copyOf(chunks);
   }
 
-  private Set<ChunkId> known(List<ChunkId> chunks) {
+  private Set<ChunkId> referencedOrGarbage(List<ChunkId> chunks) {
     return chunks.stream()
         .filter(chunk -> rows.referenceCount(chunk) > 0 || rows.isGarbage(chunk))
         .collect(Collectors.toUnmodifiableSet());
@@ -178,7 +179,7 @@ public final class Queries {
   /// version that holds those parts no longer exists.
   private Optional<CatalogQuery.ReusableJob> reusableJobs(JobId id) {
     Job job = rows.requireJob(id).withoutInputs();
-    AnswerParts parts = rows.parts(id).orElseThrow();
+    AnswerParts parts = rows.reusableParts(id).orElseThrow();
     ObjectRef result =
         new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output());
     return rows.stored(parts.apart().orElse(result))
@@ -191,18 +192,18 @@ public final class Queries {
         + ProvenanceCodec.message(reusable.parts()).getSerializedSize();
   }
 
-  private Set<JobId> used(List<JobId> jobs) {
-    return jobs.stream().filter(rows::inUse).collect(Collectors.toUnmodifiableSet());
+  private Set<JobId> jobsInUse(List<JobId> jobs) {
+    return jobs.stream().filter(rows::hasDescendants).collect(Collectors.toUnmodifiableSet());
   }
 
   /// Returns the first current file that a job produced. The page is marked as the last one only if
   /// there is no other such file.
-  private Page<StoredVersion> fileOf(JobId job) {
+  private Page<StoredVersion> findCurrentFileOfJob(JobId job) {
     List<StoredVersion> found = new ArrayList<>();
     try (CatalogView.RowCursor cursor = rows.view().range(Table.DESCENDANTS, Keys.job(job))) {
       for (; cursor.valid(); cursor.next()) {
         Optional<Rows.Place> place =
-            rows.place(new VersionId(Keys.descendantOf(cursor.key()))).filter(this::isCurrent);
+            rows.findPlace(new VersionId(Keys.descendantOf(cursor.key()))).filter(this::isCurrent);
         if (place.isPresent()) {
           if (!found.isEmpty()) {
             return new Page<>(found, false);
@@ -233,7 +234,7 @@ public final class Queries {
     throw new IllegalStateException("bug: no bucket has the id " + place.bucketId());
   }
 
-  private Page<StoredVersion> toRewrap(CatalogQuery.VersionsToRewrap query) {
+  private Page<StoredVersion> versionsToRewrap(CatalogQuery.VersionsToRewrap query) {
     Page.Filler<StoredVersion> page = new Page.Filler<>(query.limit());
     Optional<ObjectRef> after = query.after();
     byte[] first = after.map(ref -> Keys.bucket(ref.bucket())).orElse(new byte[0]);
@@ -243,7 +244,7 @@ public final class Queries {
         byte[] from =
             after
                 .filter(ref -> ref.bucket().equals(bucket.name()))
-                .map(ref -> after(bucket, ref))
+                .map(ref -> rowKeyAfter(bucket, ref))
                 .orElse(Keys.number(bucket.id()));
         if (!addToRewrap(page, query.masterKeyNumber(), bucket, from)) {
           return page.full();
@@ -281,12 +282,12 @@ public final class Queries {
   /// Returns a page of the versions that have an ACL. When the scan limit is reached, the page ends
   /// with the last version examined, even if that has no ACL, so that the next page can continue
   /// after it.
-  private Page<StoredVersion> withAcls(CatalogQuery.FindAcls query) {
+  private Page<StoredVersion> versionsWithAcls(CatalogQuery.FindAcls query) {
     Bucket bucket = rows.requireBucket(query.bucket());
     byte[] range = Keys.object(bucket.id(), query.prefix().getBytes(StandardCharsets.UTF_8));
     Page.Filler<StoredVersion> page = new Page.Filler<>();
     try (CatalogView.RowCursor cursor = rows.view().rows(Table.VERSIONS)) {
-      cursor.seek(query.after().map(ref -> after(bucket, ref)).orElse(range));
+      cursor.seek(query.after().map(ref -> rowKeyAfter(bucket, ref)).orElse(range));
       for (int seen = 1;
           cursor.valid() && Keys.startsWith(cursor.key(), range);
           seen++, cursor.next()) {
@@ -306,10 +307,10 @@ public final class Queries {
 
   /// Returns the row key that follows a version. If the version no longer exists, returns the first
   /// row key of its object, since examining a version twice does no harm.
-  private byte[] after(Bucket bucket, ObjectRef ref) {
+  private byte[] rowKeyAfter(Bucket bucket, ObjectRef ref) {
     byte[] key = ref.key().utf8();
     return ref.version()
-        .flatMap(rows::place)
+        .flatMap(rows::findPlace)
         .filter(place -> place.of(bucket.id(), key))
         .map(place -> Keys.after(Keys.version(bucket.id(), key, place.sequence())))
         .orElse(Keys.versions(bucket.id(), key));

@@ -78,7 +78,7 @@ final class RecordApplier {
           tables.put(Table.BUCKETS, Keys.bucket(bucket.name()), RowCodec.write(bucket));
       case CatalogRecord.BucketRemoved removed -> {
         tables.remove(Table.BUCKETS, Keys.bucket(removed.bucket().name()));
-        usage.forget(removed.bucket().name());
+        usage.removeQuota(removed.bucket().name());
       }
       case CatalogRecord.UsageCounted _ -> usage.countNextBatch();
       case CatalogRecord.VersionAdded(long bucketId, ObjectVersion version) ->
@@ -94,7 +94,7 @@ final class RecordApplier {
               RowCodec.write(changed.version()));
       case CatalogRecord.ChunksReplaced replaced -> replace(replaced);
       case CatalogRecord.VolumeSet set -> {
-        if (set.volume().id().value() > rows.last(Rows.Counter.VOLUME)) {
+        if (set.volume().id().value() > rows.counterValue(Rows.Counter.VOLUME)) {
           setCounter(Rows.Counter.VOLUME, set.volume().id().value());
         }
         tables.put(Table.VOLUMES, Keys.volume(set.volume().id()), RowCodec.write(set.volume()));
@@ -187,10 +187,10 @@ final class RecordApplier {
     StoredVersion after = replaced.after();
     tables.put(Table.VERSIONS, versionKey(replaced.bucketId(), after), RowCodec.write(after));
     List<ChunkId> old = chunks(replaced.before());
-    List<ChunkId> now = chunks(after);
+    List<ChunkId> current = chunks(after);
     int[] changed =
-        IntStream.range(0, old.size()).filter(i -> !old.get(i).equals(now.get(i))).toArray();
-    IntStream.of(changed).mapToObj(now::get).forEach(this::addReference);
+        IntStream.range(0, old.size()).filter(i -> !old.get(i).equals(current.get(i))).toArray();
+    IntStream.of(changed).mapToObj(current::get).forEach(this::addReference);
     IntStream.of(changed).mapToObj(old::get).forEach(this::removeReference);
   }
 
@@ -211,7 +211,7 @@ final class RecordApplier {
   }
 
   private void dropParts(JobId id) {
-    rows.parts(id)
+    rows.reusableParts(id)
         .ifPresent(parts -> {
           tables.remove(Table.PARTS, Keys.job(id));
           tables.remove(Table.KIN, Keys.kin(parts.kin(), id));
@@ -221,7 +221,7 @@ final class RecordApplier {
   /// Adds the next batch of jobs from before data format 9 to the job index. It also records each
   /// job's sources (the stored files that it read) that still exist.
   void indexJobs() {
-    for (Job job : JobIndex.extend(tables)) {
+    for (Job job : JobIndex.indexNextBatch(tables)) {
       keepSources(
           job.id(),
           Stream.concat(
@@ -280,12 +280,12 @@ final class RecordApplier {
   }
 
   private void setCurrent(long bucketId, byte[] key, ObjectVersion version) {
-    boolean shown = version instanceof StoredVersion;
+    boolean isFile = version instanceof StoredVersion;
     byte[] objectKey = Keys.object(bucketId, key);
-    Table hidden = shown ? Table.DELETED : Table.OBJECTS;
-    tables.put(shown ? Table.OBJECTS : Table.DELETED, objectKey, RowCodec.writeListing(version));
-    if (tables.get(hidden, objectKey) != null) {
-      tables.remove(hidden, objectKey);
+    Table otherTable = isFile ? Table.DELETED : Table.OBJECTS;
+    tables.put(isFile ? Table.OBJECTS : Table.DELETED, objectKey, RowCodec.writeListing(version));
+    if (tables.get(otherTable, objectKey) != null) {
+      tables.remove(otherTable, objectKey);
     }
   }
 
@@ -372,7 +372,7 @@ final class RecordApplier {
     long oldestMillis = Math.max(0, condemned.timeMillis() - CONDEMNATION_LIFETIME_MILLIS);
     List<ChunkId> expired = rows.condemnedBefore(oldestMillis, Limits.PAGE_ENTRIES);
     if (tracksDroppedCondemnations && !expired.isEmpty()) {
-      setCounter(Rows.Counter.PARDON, rows.condemned(expired.getLast()).orElseThrow() + 1);
+      setCounter(Rows.Counter.PARDON, rows.condemnedAtMillis(expired.getLast()).orElseThrow() + 1);
     }
     expired.forEach(this::dropCondemnedMark);
     for (ChunkId chunk : condemned.chunks()) {
@@ -383,7 +383,7 @@ final class RecordApplier {
   }
 
   private void dropCondemnedMark(ChunkId chunk) {
-    Optional<Long> timeMillis = rows.condemned(chunk);
+    Optional<Long> timeMillis = rows.condemnedAtMillis(chunk);
     if (timeMillis.isPresent()) {
       tables.remove(Table.CONDEMNED, Keys.condemned(chunk));
       tables.remove(Table.CONDEMNED, Keys.condemnedAt(timeMillis.get(), chunk));

@@ -33,7 +33,7 @@ final class RecordRows {
 
   /// Applies the changes. All records that they write get the next revision.
   static void write(Overlay tables, List<RecordChange> changes) {
-    byte[] revision = Keys.number(new Rows(tables).last(Rows.Counter.REVISION) + 1);
+    byte[] revision = Keys.number(new Rows(tables).counterValue(Rows.Counter.REVISION) + 1);
     tables.put(Table.META, Rows.Counter.REVISION.key(), revision);
     for (RecordChange change : changes) {
       byte[] key = key(change.kind(), change.key());
@@ -46,7 +46,8 @@ final class RecordRows {
   }
 
   /// Writes or deletes a record that the catalog itself maintains, without using a new revision.
-  static void writeOwn(Overlay tables, String kind, String key, Optional<byte[]> value) {
+  static void writeWithoutRevision(
+      Overlay tables, String kind, String key, Optional<byte[]> value) {
     value.ifPresentOrElse(
         bytes -> tables.put(Table.META, key(kind, key), Keys.join(Keys.number(1), bytes)),
         () -> tables.remove(Table.META, key(kind, key)));

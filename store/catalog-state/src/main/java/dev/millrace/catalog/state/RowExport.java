@@ -38,7 +38,7 @@ public final class RowExport {
   }
 
   /// Exports the rows that aren't versions.
-  public void general(Consumer<CatalogRow> sink) {
+  public void exportNonVersionRows(Consumer<CatalogRow> sink) {
     for (Table table : Table.values()) {
       if (table != Table.VERSIONS
           && !DERIVED.contains(table)
@@ -57,7 +57,7 @@ public final class RowExport {
   }
 
   /// Exports the versions ordered by bucket and key, with each key's newest version first.
-  public void versions(Consumer<CatalogRow> sink) {
+  public void exportVersions(Consumer<CatalogRow> sink) {
     forEach(
         Table.VERSIONS,
         new byte[0],
@@ -69,7 +69,7 @@ public final class RowExport {
   }
 
   /// Lists the chunks that the exported rows refer to, in order.
-  public void chunks(Consumer<ChunkId> sink) {
+  public void forEachReferencedChunk(Consumer<ChunkId> sink) {
     try (CatalogView.RowCursor rows = view.range(Table.CHUNKS, new byte[0])) {
       for (; rows.valid(); rows.next()) {
         ChunkId chunk = Keys.chunk(rows.key());

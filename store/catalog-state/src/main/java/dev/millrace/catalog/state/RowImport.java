@@ -99,7 +99,7 @@ public final class RowImport {
   ///
   /// @param format the feature format of the rows
   /// @param millis the time at which the rows were exported
-  public List<BucketName> replaceLost(int format, long millis) {
+  public List<BucketName> recreateMissingRows(int format, long millis) {
     Overlay changes = new Overlay(tables);
     List<Bucket> standIns = missingBucketIds.stream().map(RowImport::standInBucket).toList();
     standIns.forEach(it -> changes.put(Table.BUCKETS, Keys.bucket(it.name()), RowCodec.write(it)));
@@ -134,9 +134,9 @@ public final class RowImport {
     return standIns.stream().map(Bucket::name).toList();
   }
 
-  private static void raiseCounter(Overlay changes, Rows.Counter counter, long least) {
-    if (new Rows(changes).last(counter) < least) {
-      changes.put(Table.META, counter.key(), Keys.number(least));
+  private static void raiseCounter(Overlay changes, Rows.Counter counter, long minimum) {
+    if (new Rows(changes).counterValue(counter) < minimum) {
+      changes.put(Table.META, counter.key(), Keys.number(minimum));
     }
   }
 
@@ -160,7 +160,7 @@ public final class RowImport {
   }
 
   public boolean hasVersion(VersionId id) {
-    return new Rows(tables).place(id).isPresent();
+    return new Rows(tables).findPlace(id).isPresent();
   }
 
   private void write(Overlay changes) {

@@ -133,7 +133,7 @@ final class Rows {
     return NotFoundErrors.bucket(name, others);
   }
 
-  long last(Counter counter) {
+  long counterValue(Counter counter) {
     byte[] value = view.get(Table.META, counter.key());
     return value == null ? 0 : Keys.number(value);
   }
@@ -141,7 +141,7 @@ final class Rows {
   /// Returns an id that sorts after those of all versions and jobs, and after any id created before
   /// the last entry.
   Id128 lastId() {
-    Id128 last = IdSource.lastOf(last(Counter.TIME));
+    Id128 last = IdSource.lastOf(counterValue(Counter.TIME));
     try (CatalogView.RowCursor jobs = view.rows(Table.JOBS)) {
       jobs.seek(new byte[0]);
       if (jobs.valid()) {
@@ -153,10 +153,10 @@ final class Rows {
       // Cursors only go forward, so the highest version id is found by bisection. An id later than
       // the last entry's time exists only if the clock was set back.
       long low = last.high();
-      long high = isAnyFrom(versions, low + 1) ? Long.MAX_VALUE : low + 1;
+      long high = hasIdAtOrAfter(versions, low + 1) ? Long.MAX_VALUE : low + 1;
       while (high - low > 1) {
         long middle = low + (high - low) / 2;
-        if (isAnyFrom(versions, middle)) {
+        if (hasIdAtOrAfter(versions, middle)) {
           low = middle;
         } else {
           high = middle;
@@ -166,7 +166,7 @@ final class Rows {
     }
   }
 
-  private static boolean isAnyFrom(CatalogView.RowCursor versions, long high) {
+  private static boolean hasIdAtOrAfter(CatalogView.RowCursor versions, long high) {
     versions.seek(Keys.id(new Id128(high, 0)));
     return versions.valid();
   }
@@ -181,7 +181,7 @@ final class Rows {
     return Optional.ofNullable(row).map(ListingRow::read);
   }
 
-  Optional<Place> place(VersionId id) {
+  Optional<Place> findPlace(VersionId id) {
     byte[] row = view.get(Table.VERSION_IDS, Keys.id(id));
     if (row == null) {
       return Optional.empty();
@@ -227,7 +227,7 @@ final class Rows {
   /// Returns the sequence number of the version with this id, which may be [VersionId#NULL] or an
   /// alias.
   Optional<Long> sequence(long bucketId, byte[] key, VersionId id) {
-    return place(id)
+    return findPlace(id)
         .filter(place -> place.of(bucketId, key))
         .map(Place::sequence)
         .or(() ->
@@ -279,7 +279,7 @@ final class Rows {
   }
 
   /// Returns when a chunk was condemned, or empty if it never was or its mark has been dropped.
-  Optional<Long> condemned(ChunkId chunk) {
+  Optional<Long> condemnedAtMillis(ChunkId chunk) {
     return Optional.ofNullable(view.get(Table.CONDEMNED, Keys.condemned(chunk))).map(Keys::number);
   }
 
@@ -333,7 +333,7 @@ final class Rows {
   /// Returns the version with this id, unless it is a delete marker. The bucket's name isn't known
   /// here, so the catalog bucket's name is used as a placeholder.
   Optional<StoredVersion> stored(VersionId id) {
-    return place(id)
+    return findPlace(id)
         .map(place ->
             version(
                 BucketName.CATALOG,
@@ -352,7 +352,7 @@ final class Rows {
         .map(StoredVersion.class::cast);
   }
 
-  Optional<AnswerParts> parts(JobId id) {
+  Optional<AnswerParts> reusableParts(JobId id) {
     return Optional.ofNullable(view.get(Table.PARTS, Keys.job(id))).map(ProvenanceCodec::parts);
   }
 
@@ -371,7 +371,7 @@ final class Rows {
 
   /// Whether a job still has a descendant: a version that it produced, or a job that reused or read
   /// its result.
-  boolean inUse(JobId id) {
+  boolean hasDescendants(JobId id) {
     try (CatalogView.RowCursor rows = view.range(Table.DESCENDANTS, Keys.job(id))) {
       return rows.valid();
     }

@@ -39,12 +39,12 @@ final class Sessions {
   Outcome executeOnce(CommandId id, CatalogCommand<?> command, Supplier<Outcome> execution) {
     Optional<Session> found = find(id.session());
     if (found.isEmpty()) {
-      return unknown("session " + id.session());
+      return forgottenError("session " + id.session());
     }
     Session session = found.get();
     session.forgetBelow(id.unanswered());
     if (session.isForgotten(id.number())) {
-      return unknown("command " + id.number() + " of session " + id.session());
+      return forgottenError("command " + id.number() + " of session " + id.session());
     }
     Optional<CompactResult> executed = session.executed(id.number());
     if (executed.isPresent()) {
@@ -63,7 +63,7 @@ final class Sessions {
     return outcome;
   }
 
-  private static Outcome unknown(String what) {
+  private static Outcome forgottenError(String what) {
     return new Outcome.Refused(
         ErrorCode.NO_SUCH_SESSION,
         "catalog: " + what + ": it is no longer remembered, and nothing was done: try again");
@@ -78,7 +78,7 @@ final class Sessions {
     }
     byte[] row = tables.get(Table.SESSIONS, Keys.id(id));
     if (row == null) {
-      long opened = rows.last(Rows.Counter.SESSION) + 1;
+      long opened = rows.counterValue(Rows.Counter.SESSION) + 1;
       if (id.high() >= opened || opened - id.high() >= MAX_SESSIONS) {
         return Optional.empty();
       }
@@ -90,14 +90,14 @@ final class Sessions {
     return Optional.of(session);
   }
 
-  /// Drops the sessions that began when no more than `sessions` sessions had been opened. That
-  /// count is the upper half of a session's id.
-  private void drop(long sessions) {
-    loadedSessions.keySet().removeIf(id -> id.high() <= sessions);
+  /// Drops the sessions that began when no more than `maxOpenedCount` sessions had been opened.
+  /// That count is the upper half of a session's id.
+  private void drop(long maxOpenedCount) {
+    loadedSessions.keySet().removeIf(id -> id.high() <= maxOpenedCount);
     List<byte[]> dropped = new ArrayList<>();
     try (CatalogView.RowCursor cursor = tables.rows(Table.SESSIONS)) {
       for (cursor.seek(new byte[0]);
-          cursor.valid() && Keys.number(cursor.key()) <= sessions;
+          cursor.valid() && Keys.number(cursor.key()) <= maxOpenedCount;
           cursor.next()) {
         dropped.add(cursor.key());
       }

@@ -84,8 +84,8 @@ final class StepCommit {
     List<ObjectRef> inputs = recordSources();
     List<PublishedFile> files =
         Stream.concat(
-                report.written().stream().map(file -> written(file.key(), file)),
-                report.copied().stream().map(this::copied))
+                report.written().stream().map(file -> writtenFile(file.key(), file)),
+                report.copied().stream().map(this::copiedFile))
             .filter(file -> !isFolderCreatedConcurrently(file.key()))
             .toList();
     int first = records.size();
@@ -98,10 +98,14 @@ final class StepCommit {
     List<PublishedFile> results = new ArrayList<>();
     if (!conflicts.isEmpty()) {
       changes.clear();
-      files.forEach(file -> results.add(setAside(file)));
+      files.forEach(file -> results.add(inConflictFolder(file)));
     }
-    report.stdout().ifPresent(out -> results.add(written(StepResult.stdout(job.id()).key(), out)));
-    report.stderr().ifPresent(err -> results.add(written(StepResult.stderr(job.id()).key(), err)));
+    report
+        .stdout()
+        .ifPresent(out -> results.add(writtenFile(StepResult.stdout(job.id()).key(), out)));
+    report
+        .stderr()
+        .ifPresent(err -> results.add(writtenFile(StepResult.stderr(job.id()).key(), err)));
     if (!results.isEmpty()) {
       decider.addVersions(rows.requireBucket(BucketName.RESULTS), results);
     }
@@ -162,7 +166,7 @@ final class StepCommit {
   /// Finds a version that the step read or copied, under its current name. If the version no longer
   /// exists it may have been erased, in which case nothing derived from it may be stored.
   private StoredVersion source(VersionId id) {
-    return rows.place(id)
+    return rows.findPlace(id)
         .flatMap(place ->
             rows.stored(id)
                 .map(found ->
@@ -178,7 +182,7 @@ final class StepCommit {
                     .formatted(job.id(), id)));
   }
 
-  private PublishedFile written(ObjectKey key, StepReport.Written file) {
+  private PublishedFile writtenFile(ObjectKey key, StepReport.Written file) {
     // If the MD5 is unknown, make up an ETag that contains "-". Like the ETag of a multipart
     // upload, it doesn't claim to be the content's MD5.
     String etag =
@@ -195,7 +199,7 @@ final class StepCommit {
   /// Creates the version for a file that the step copied. The copy keeps the producing job of its
   /// source. Its id isn't derived from this job's id, because its bytes don't depend on what else
   /// the step read.
-  private PublishedFile copied(StepReport.Copied copy) {
+  private PublishedFile copiedFile(StepReport.Copied copy) {
     StoredVersion source = source(copy.source());
     if (!step.mayRead(source.bucket(), source.key().value())) {
       throw new MillraceException(
@@ -233,7 +237,7 @@ final class StepCommit {
 
   /// Redirects a file to the conflict folder. If its key would get too long there, the file is
   /// named after its version id instead.
-  private PublishedFile setAside(PublishedFile file) {
+  private PublishedFile inConflictFolder(PublishedFile file) {
     String folder = StepResult.conflictFolder(job.id());
     boolean fits = folder.length() + file.key().utf8().length <= Limits.KEY_BYTES;
     return new PublishedFile(

@@ -9,14 +9,14 @@ public final class StoredFormat {
 
   /// Returns the highest format of any log entry applied to the tables, or 0 if none is recorded.
   public static int of(CatalogView view) {
-    return Math.toIntExact(new Rows(view).last(Rows.Counter.FORMAT));
+    return Math.toIntExact(new Rows(view).counterValue(Rows.Counter.FORMAT));
   }
 
   /// Rejects tables that a newer release has written.
   ///
   /// @throws dev.millrace.base.MillraceException HOME_VERSION if this release doesn't know their
   ///   format
-  public static void requireKnown(CatalogView view) {
+  public static void requireSupported(CatalogView view) {
     int format = of(view);
     if (format > EntryCodec.FORMAT) {
       throw ValueCodec.newerReleaseError("its content of format " + format);

@@ -37,8 +37,8 @@ final class UsageCharges {
 
   /// A change to one scope's usage total.
   ///
-  /// @param note updates this class's bookkeeping rows when the change is applied
-  record Charge(QuotaScope scope, StorageUse change, Runnable note) {}
+  /// @param updateBookkeeping updates this class's bookkeeping rows when the change is applied
+  record Charge(QuotaScope scope, StorageUse change, Runnable updateBookkeeping) {}
 
   private final Overlay tables;
   private final UsageTotals totals;
@@ -55,7 +55,7 @@ final class UsageCharges {
   }
 
   /// Returns the charge for adding or removing a version, or empty if it isn't charged to anyone.
-  Optional<Charge> of(ObjectVersion versionOrMarker, boolean added) {
+  Optional<Charge> chargeFor(ObjectVersion versionOrMarker, boolean added) {
     if (!(versionOrMarker instanceof StoredVersion version)) {
       return Optional.empty();
     }
@@ -113,11 +113,12 @@ final class UsageCharges {
         id -> ofAccount(id, result, added, () -> set(row, added, id.getBytes(UTF_8))));
   }
 
-  private static Charge ofAccount(String id, StoredVersion version, boolean added, Runnable note) {
+  private static Charge ofAccount(
+      String id, StoredVersion version, boolean added, Runnable updateBookkeeping) {
     StorageUse use =
         StorageUse.ofVersions(version.sizeBytes(), 1)
             .plus(StorageUse.ofCurrent(version.sizeBytes()));
-    return new Charge(QuotaScope.ofAccount(id), added ? use : use.negated(), note);
+    return new Charge(QuotaScope.ofAccount(id), added ? use : use.negated(), updateBookkeeping);
   }
 
   private Optional<JobOwner> owner(JobId id) {

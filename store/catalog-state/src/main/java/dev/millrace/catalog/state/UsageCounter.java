@@ -77,16 +77,16 @@ final class UsageCounter {
     List<UsageCharges.Charge> all = new ArrayList<>();
     for (CatalogRecord record : records) {
       if (record instanceof CatalogRecord.VersionAdded added) {
-        charges.of(added.version(), true).ifPresent(all::add);
+        charges.chargeFor(added.version(), true).ifPresent(all::add);
       } else if (record instanceof CatalogRecord.VersionRemoved removed) {
-        charges.of(removed.version(), false).ifPresent(all::add);
+        charges.chargeFor(removed.version(), false).ifPresent(all::add);
       } else if (record instanceof CatalogRecord.VersionMoved moved
           && moved.bucketId() != moved.toBucketId()) {
-        charges.of(moved.before(), false).ifPresent(all::add);
-        charges.of(moved.after(), true).ifPresent(all::add);
+        charges.chargeFor(moved.before(), false).ifPresent(all::add);
+        charges.chargeFor(moved.after(), true).ifPresent(all::add);
       }
     }
-    totals.require(all);
+    totals.requireWithinQuotas(all);
   }
 
   /// Updates the usage totals for a version that is added or removed.
@@ -122,10 +122,10 @@ final class UsageCounter {
 
   /// Removes a deleted bucket's quota, so that a later bucket with the same name doesn't inherit
   /// it.
-  void forget(BucketName bucket) {
+  void removeQuota(BucketName bucket) {
     if (cursor != null) {
       totals.changeQuota(QuotaScope.of(bucket), Quota.NONE);
-      RecordRows.writeOwn(
+      RecordRows.writeWithoutRevision(
           tables, QuotaRecords.QUOTA, QuotaScope.of(bucket).key(), Optional.empty());
     }
   }
@@ -135,12 +135,12 @@ final class UsageCounter {
     if (cursor == null || cursor.length > 0) {
       byte[] next = countAfter(cursor == null ? new byte[1] : cursor);
       cursor = next;
-      RecordRows.writeOwn(tables, QuotaRecords.CURSOR, "", Optional.of(next));
+      RecordRows.writeWithoutRevision(tables, QuotaRecords.CURSOR, "", Optional.of(next));
     }
   }
 
   /// Writes the totals. Call it at the end of the entry.
-  void write() {
+  void writeTotals() {
     totals.write();
   }
 
@@ -179,10 +179,10 @@ final class UsageCounter {
 
   private void charge(ObjectVersion version, boolean added) {
     charges
-        .of(version, added)
+        .chargeFor(version, added)
         .ifPresent(charge -> {
           totals.add(charge.scope(), charge.change());
-          charge.note().run();
+          charge.updateBookkeeping().run();
         });
   }
 

@@ -31,7 +31,7 @@ final class UsageTotals {
   }
 
   /// Fails as [Quota#require] does, for the sum of these changes.
-  void require(List<UsageCharges.Charge> charges) {
+  void requireWithinQuotas(List<UsageCharges.Charge> charges) {
     Map<QuotaScope, StorageUse> sums = new LinkedHashMap<>();
     for (UsageCharges.Charge charge : charges) {
       sums.merge(charge.scope(), charge.change(), StorageUse::plus);
@@ -61,7 +61,7 @@ final class UsageTotals {
 
   void write() {
     totals.forEach((scope, use) ->
-        RecordRows.writeOwn(
+        RecordRows.writeWithoutRevision(
             tables,
             QuotaRecords.USAGE,
             scope.key(),

@@ -223,7 +223,7 @@ final class BucketSettingsTest {
   @Test
   void aClusterTakesTheNewCommandsOnlyAfterItsUpgrade() {
     assertThat(
-            EntryCodec.formatOf(
+            EntryCodec.requiredFormat(
                 new ObjectCommand.MakeBucket(BUCKET, POLICY, BucketSettings.UNVERSIONED)))
         .isEqualTo(FeatureFormat.RECORDS);
   }
@@ -246,8 +246,8 @@ final class BucketSettingsTest {
     assertThat(garbage()).isEmpty();
 
     List<CatalogRow> rows = new ArrayList<>();
-    new RowExport(tables).general(rows::add);
-    new RowExport(tables).versions(rows::add);
+    new RowExport(tables).exportNonVersionRows(rows::add);
+    new RowExport(tables).exportVersions(rows::add);
     var restored = new MemoryTables();
     new RowImport(restored).add(rows);
     ObjectVersion found = ObjectRefs.find(new Rows(restored), byAlias);

@@ -114,12 +114,12 @@ final class CatalogCoreTest {
     condemn(0, once, twice);
     condemn(10 * dayMillis, twice);
     condemn(30 * dayMillis);
-    assertThat(new Rows(tables).condemned(once)).contains(0L);
+    assertThat(new Rows(tables).condemnedAtMillis(once)).contains(0L);
     condemn(30 * dayMillis + 1, new ChunkId(1, 3));
-    assertThat(new Rows(tables).condemned(once)).isEmpty();
-    assertThat(new Rows(tables).condemned(twice)).contains(10 * dayMillis);
+    assertThat(new Rows(tables).condemnedAtMillis(once)).isEmpty();
+    assertThat(new Rows(tables).condemnedAtMillis(twice)).contains(10 * dayMillis);
     condemn(40 * dayMillis + 1, new ChunkId(1, 3));
-    assertThat(new Rows(tables).condemned(twice)).isEmpty();
+    assertThat(new Rows(tables).condemnedAtMillis(twice)).isEmpty();
     Invariants.check(tables);
   }
 
@@ -131,7 +131,7 @@ final class CatalogCoreTest {
     assertThat(commit(named, 100)).isInstanceOf(Outcome.Executed.class);
     condemn(5, swept); // The clock is set back, and then far ahead.
     condemn(Duration.ofDays(365).toMillis(), new ChunkId(1, 3));
-    assertThat(new Rows(tables).condemned(swept)).isEmpty();
+    assertThat(new Rows(tables).condemnedAtMillis(swept)).isEmpty();
 
     assertThat(commit(swept, 100))
         .isInstanceOfSatisfying(

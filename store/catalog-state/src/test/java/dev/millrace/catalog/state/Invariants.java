@@ -64,7 +64,7 @@ public final class Invariants {
         newest.putIfAbsent(Keys.object(Keys.number(rows.key()), key), version);
         count(named, RecordApplier.chunks(version));
         aliases += Keys.alias(0, version).isPresent() ? 1 : 0;
-        assertThat(new Rows(view).place(version.id()).orElseThrow().sequence())
+        assertThat(new Rows(view).findPlace(version.id()).orElseThrow().sequence())
             .isEqualTo(version.sequence());
       }
     }
@@ -142,8 +142,10 @@ public final class Invariants {
     Set<Job> unused =
         new HashSet<>(jobs(view, before -> new CatalogQuery.FindUnusedJobs(before, 7)));
     assertThat(all)
-        .allMatch(
-            job -> unused.contains(job) || !job.state().ended() || new Rows(view).inUse(job.id()));
+        .allMatch(job ->
+            unused.contains(job)
+                || !job.state().ended()
+                || new Rows(view).hasDescendants(job.id()));
   }
 
   private static List<Job> jobs(
@@ -216,7 +218,7 @@ public final class Invariants {
     for (Sha256 key : kin.keySet()) {
       for (JobId id : rows.reusableJobs(key)) {
         assertThat(rows.job(id)).isPresent();
-        assertThat(rows.parts(id).orElseThrow().kin()).isEqualTo(key);
+        assertThat(rows.reusableParts(id).orElseThrow().kin()).isEqualTo(key);
       }
     }
   }

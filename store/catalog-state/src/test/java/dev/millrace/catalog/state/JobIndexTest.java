@@ -147,7 +147,7 @@ final class JobIndexTest extends AbstractResultsTest {
     JobId newest = accept("anna");
     // A master of release 0.2 must get the same tables.
     assertThat(rows()).noneMatch(row -> row.contains(Text.hex("job-index/".getBytes(UTF_8))));
-    assertThat(EntryCodec.formatOf(new CatalogCommand.IndexJobs())).isGreaterThan(format);
+    assertThat(EntryCodec.requiredFormat(new CatalogCommand.IndexJobs())).isGreaterThan(format);
 
     format = FeatureFormat.INDEXES;
     cancel(newest);

@@ -233,7 +233,7 @@ final class MoveTest {
             key("keeps/a"), key("plain/b"), source, newId(), newId(), Optional.empty());
     var move =
         new ObjectCommand.Move(new BucketName(KEEPS), new BucketName(PLAIN), List.of(current));
-    assertThat(EntryCodec.formatOf(move)).isEqualTo(FeatureFormat.MOVES);
+    assertThat(EntryCodec.requiredFormat(move)).isEqualTo(FeatureFormat.MOVES);
     run(move);
     assertThat(ids("keeps/")).containsExactly(current.marker(), source);
     assertThat(ids("plain/")).containsExactly(current.copy());

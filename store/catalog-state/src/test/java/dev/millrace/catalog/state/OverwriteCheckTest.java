@@ -82,8 +82,8 @@ final class OverwriteCheckTest extends AbstractResultsTest {
 
     assertThat(ask(new CatalogQuery.GetJob(accept.id())).spec().options())
         .isEqualTo(JobOptions.USUAL);
-    assertThat(EntryCodec.formatOf(accept)).isLessThan(FeatureFormat.RELEASE_07);
-    assertThat(EntryCodec.formatOf(accept(BUCKET, Overwrite.Mode.NEVER)))
+    assertThat(EntryCodec.requiredFormat(accept)).isLessThan(FeatureFormat.RELEASE_07);
+    assertThat(EntryCodec.requiredFormat(accept(BUCKET, Overwrite.Mode.NEVER)))
         .isEqualTo(FeatureFormat.RELEASE_07);
   }
 

@@ -139,7 +139,7 @@ final class StepCommitTest extends AbstractResultsTest {
     List<String> before = rows();
     assertThat(run(command)).isEqualTo(ended);
     assertThat(rows()).isEqualTo(before);
-    assertThat(EntryCodec.formatOf(command)).isEqualTo(FeatureFormat.RELEASE_07);
+    assertThat(EntryCodec.requiredFormat(command)).isEqualTo(FeatureFormat.RELEASE_07);
   }
 
   @ParameterizedTest

@@ -176,7 +176,7 @@ final class UsageCounterTest extends AbstractResultsTest {
             .iterator();
     // A master of release 0.2 must get the same tables.
     assertThat(rows()).noneMatch(row -> row.contains(Text.hex("usage".getBytes(UTF_8))));
-    assertThat(EntryCodec.formatOf(new CatalogCommand.CountUsage())).isGreaterThan(format);
+    assertThat(EntryCodec.requiredFormat(new CatalogCommand.CountUsage())).isGreaterThan(format);
 
     format = FeatureFormat.INDEXES;
     limit(DATA, Long.MAX_VALUE, ANNA);

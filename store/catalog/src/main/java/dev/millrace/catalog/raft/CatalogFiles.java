@@ -99,7 +99,7 @@ final class CatalogFiles {
     for (Path file : list(from)) {
       Path target = to.resolve(file.getFileName().toString());
       if (file.toString().endsWith(".sst") || file.toString().endsWith(".blob")) {
-        link(file, target);
+        linkOrCopy(file, target);
       } else {
         copy(file, target);
       }
@@ -107,7 +107,7 @@ final class CatalogFiles {
     syncFolder(to);
   }
 
-  static void link(Path file, Path target) throws IOException {
+  static void linkOrCopy(Path file, Path target) throws IOException {
     try {
       Files.createLink(target, file);
     } catch (UnsupportedOperationException | IOException e) {
@@ -136,7 +136,7 @@ final class CatalogFiles {
   }
 
   /// Deletes a folder atomically: after a crash, it is either complete or gone.
-  static void discard(Path folder) throws IOException {
+  static void deleteAtomically(Path folder) throws IOException {
     Path discarded = folder.resolveSibling("discarded");
     deleteTree(discarded);
     if (Files.exists(folder)) {

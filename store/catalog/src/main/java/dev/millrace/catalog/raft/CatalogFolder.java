@@ -36,12 +36,12 @@ public final class CatalogFolder {
   /// Sets the catalog's generation number, which takes effect when it is next opened. Does nothing
   /// if [#lineage] is empty.
   ///
-  /// @param life the generation number. It must be higher than that of every other catalog or
+  /// @param generation the generation number. It must be higher than that of every other catalog or
   ///   catalog copy in this node's data directory
   /// @throws MillraceException HOME_VERSION, IO_ERROR, DISK_FULL
-  public static void beginLife(Path folder, long life) {
+  public static void setGeneration(Path folder, long generation) {
     if (lineage(folder).isPresent()) {
-      FolderIdentity.read(folder).orElseThrow().inLife(life).write(folder);
+      FolderIdentity.read(folder).orElseThrow().withLife(generation).write(folder);
     }
   }
 
@@ -58,11 +58,11 @@ public final class CatalogFolder {
   /// to a master.
   ///
   /// @throws MillraceException for the same reasons as [RaftCatalog#open]
-  public static ClusterId foundCluster(CatalogConfig config) {
+  public static ClusterId bootstrapCluster(CatalogConfig config) {
     try (FolderLock _ = FolderLock.take(config.folder())) {
       FolderIdentity identity = MasterFolder.identity(config.folder());
       if (!identity.inCluster()) {
-        new MasterFolder(config).found(identity.lineage());
+        new MasterFolder(config).bootstrapGroup(identity.lineage());
       }
       return new ClusterId(identity.cluster());
     }
@@ -74,16 +74,16 @@ public final class CatalogFolder {
   /// @return the new generation number
   /// @throws MillraceException PRECONDITION_FAILED if the folder doesn't belong to a master, or for
   ///   the same reasons as [RaftCatalog#open]
-  public static long recoverAlone(CatalogConfig config) {
+  public static long recoverAsOnlyVoter(CatalogConfig config) {
     try (FolderLock _ = FolderLock.take(config.folder())) {
       FolderIdentity identity =
           FolderIdentity.read(config.folder())
               .filter(FolderIdentity::inCluster)
-              .orElseThrow(() -> MasterFolder.holdsNothing(config.folder()));
-      long life =
+              .orElseThrow(() -> MasterFolder.noCatalogError(config.folder()));
+      long generation =
           identity.state() == FolderIdentity.State.FOUNDING ? identity.life() : identity.life() + 1;
-      new MasterFolder(config).found(new Lineage(life, config.ids().timeOrdered()));
-      return life;
+      new MasterFolder(config).bootstrapGroup(new Lineage(generation, config.ids().timeOrdered()));
+      return generation;
     }
   }
 

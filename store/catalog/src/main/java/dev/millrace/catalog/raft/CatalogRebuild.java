@@ -29,12 +29,12 @@ public final class CatalogRebuild implements AutoCloseable {
   public CatalogRebuild(CatalogConfig config) {
     this.config = config;
     this.lock = FolderLock.take(config.folder());
-    boolean begun = false;
+    boolean started = false;
     try {
       this.catalog = OfflineCatalog.begin(config, Optional.empty());
-      begun = true;
+      started = true;
     } finally {
-      if (!begun) {
+      if (!started) {
         lock.close();
       }
     }
@@ -70,12 +70,12 @@ public final class CatalogRebuild implements AutoCloseable {
 
   /// Executes the queued commands, and turns the folder into a usable catalog.
   ///
-  /// @param life numbers the new log history (see `Lineage`). It must be higher than that of every
-  ///   other catalog or catalog copy in this node's data directory
+  /// @param generation numbers the new log history (see `Lineage`). It must be higher than that of
+  ///   every other catalog or catalog copy in this node's data directory
   /// @return the error for each command that was refused
-  public List<MillraceException> finish(long life) {
+  public List<MillraceException> finish(long generation) {
     execute();
-    catalog.finish(life);
+    catalog.finish(generation);
     return List.copyOf(refused);
   }
 

@@ -96,18 +96,18 @@ final class CatalogStateMachine extends BaseStateMachine {
 
   /// Sets the listeners for changes to the leader, the voters and the tables. Must be called before
   /// Ratis starts.
-  void reportTo(RaftTransport listener, Runnable applied) {
+  void setListeners(RaftTransport listener, Runnable applied) {
     onApplied = applied;
     transport = listener;
   }
 
   /// Sets the source of the current term, and identifies the threads that write the log. Must be
   /// called after Ratis has started.
-  void started(LongSupplier term) {
+  void onServerStarted(LongSupplier term) {
     currentTerm = term;
-    Set<Thread> own = new HashSet<>(logWritersOfThisName());
-    own.removeAll(otherLogWriters);
-    logWriters = Set.copyOf(own);
+    Set<Thread> ownWriters = new HashSet<>(logWritersOfThisName());
+    ownWriters.removeAll(otherLogWriters);
+    logWriters = Set.copyOf(ownWriters);
   }
 
   /// Returns the failure that stopped the state machine, if any.
@@ -249,11 +249,11 @@ final class CatalogStateMachine extends BaseStateMachine {
   @Override
   public TransactionContext preAppendTransaction(TransactionContext transaction)
       throws IOException {
-    if (transaction.getStateMachineContext() instanceof PendingEntry own
-        && own.term() != PendingEntry.ANY_TERM
-        && own.term() != currentTerm.getAsLong()) {
+    if (transaction.getStateMachineContext() instanceof PendingEntry localEntry
+        && localEntry.term() != PendingEntry.ANY_TERM
+        && localEntry.term() != currentTerm.getAsLong()) {
       throw new StateMachineException(
-          "term " + own.term() + " is over", /* leaderShouldStepDown= */ false);
+          "term " + localEntry.term() + " is over", /* leaderShouldStepDown= */ false);
     }
     return transaction;
   }
@@ -267,22 +267,24 @@ final class CatalogStateMachine extends BaseStateMachine {
       Applied at = new Applied(logged.getTerm(), logged.getIndex());
       org.apache.ratis.thirdparty.com.google.protobuf.ByteString body =
           logged.getStateMachineLogEntry().getLogData();
-      PendingEntry own = (PendingEntry) transaction.getStateMachineContext();
-      if (own != null) {
-        onDurable.accept(own);
+      PendingEntry localEntry = (PendingEntry) transaction.getStateMachineContext();
+      if (localEntry != null) {
+        onDurable.accept(localEntry);
       }
       List<CatalogCore.Outcome> outcomes = List.of();
       // At startup, Ratis replays all entries since the checkpoint, most of which the tables
       // already have.
       if (at.index() > tables.applied().index()) {
-        outcomes = core.apply(at, own == null ? EntryCodec.read(body.toByteArray()) : own.entry());
+        outcomes =
+            core.apply(
+                at, localEntry == null ? EntryCodec.read(body.toByteArray()) : localEntry.entry());
       }
       bytesSinceCheckpoint.addAndGet(body.size());
       updateLastAppliedTermIndex(at.term(), at.index());
       signalApplied();
-      if (own != null) {
-        own.complete(outcomes);
-        onCompleted.accept(own);
+      if (localEntry != null) {
+        localEntry.complete(outcomes);
+        onCompleted.accept(localEntry);
       }
       return CompletableFuture.completedFuture(Message.EMPTY);
     } catch (RuntimeException | Error e) {

@@ -125,7 +125,7 @@ final class CheckpointFolder implements StateMachineStorage {
     if (latest.isPresent()) {
       Files.createDirectory(target);
       for (Path file : CatalogFiles.list(latest.get().path())) {
-        CatalogFiles.link(file, target.resolve(file.getFileName().toString()));
+        CatalogFiles.linkOrCopy(file, target.resolve(file.getFileName().toString()));
       }
     }
     return latest;
@@ -153,7 +153,7 @@ final class CheckpointFolder implements StateMachineStorage {
       trial.verify();
     }
     old.close();
-    CatalogFiles.discard(database);
+    CatalogFiles.deleteAtomically(database);
     Files.move(fresh, database, StandardCopyOption.ATOMIC_MOVE);
     for (Path attempt : CatalogFiles.list(incoming)) {
       // A newer folder belongs to the next transfer, which has already begun.
@@ -173,7 +173,7 @@ final class CheckpointFolder implements StateMachineStorage {
   ///
   /// @param kept how many of the newest folders to keep, because their transfers may still be
   ///   running
-  synchronized void dropIncoming(int kept) throws IOException {
+  synchronized void deleteFailedTransfers(int kept) throws IOException {
     // This runs several times a second, and usually finds nothing.
     String[] names = incoming.toFile().list();
     if (names == null || names.length <= kept) {
@@ -206,11 +206,11 @@ final class CheckpointFolder implements StateMachineStorage {
 
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
-    SnapshotInfo known = cachedSnapshotInfo;
+    SnapshotInfo cached = cachedSnapshotInfo;
     // Ratis replaces the whole folder when it has received a checkpoint.
     boolean stillThere =
-        known != null && Files.exists(folder.resolve(known.getTerm() + "_" + known.getIndex()));
-    return stillThere ? known : describe();
+        cached != null && Files.exists(folder.resolve(cached.getTerm() + "_" + cached.getIndex()));
+    return stillThere ? cached : describe();
   }
 
   private synchronized @Nullable SnapshotInfo describe() {

@@ -24,7 +24,7 @@ final class CoalescedRequest<A> {
     this.request = request;
   }
 
-  synchronized CompletableFuture<A> next() {
+  synchronized CompletableFuture<A> nextResponse() {
     if (next == null) {
       next = new CompletableFuture<>();
     }

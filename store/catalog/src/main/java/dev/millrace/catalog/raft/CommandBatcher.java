@@ -101,7 +101,7 @@ final class CommandBatcher {
   /// @param timeout the maximum time to wait
   /// @param term the term in which the command must be appended; see [PendingEntry#term]
   Object execute(CommandId id, CatalogCommand<?> command, Duration timeout, long term) {
-    requireInForce(command);
+    requireFormatSupports(command);
     byte[] encoded = EntryCodec.encode(id, command);
     if (encoded.length > RaftSettings.ENTRY_MAX_BYTES) {
       throw new MillraceException(
@@ -129,12 +129,12 @@ final class CommandBatcher {
     }
   }
 
-  private void requireInForce(CatalogCommand<?> command) {
-    if (format < EntryCodec.FORMAT && format < EntryCodec.formatOf(command)) {
+  private void requireFormatSupports(CatalogCommand<?> command) {
+    if (format < EntryCodec.FORMAT && format < EntryCodec.requiredFormat(command)) {
       throw new MillraceException(
           ErrorCode.UNSUPPORTED,
           "catalog: this change needs format %s, but the cluster uses format %s: upgrade all nodes, then run 'millrace upgrade finish'"
-              .formatted(EntryCodec.formatOf(command), format));
+              .formatted(EntryCodec.requiredFormat(command), format));
     }
   }
 
@@ -202,8 +202,9 @@ final class CommandBatcher {
       }
       waitingBytes -= bytes;
       entriesInFlight++;
-      int inForce = format;
-      var entry = new PendingEntry(++lastCallId, EntryTime.now(clock, inForce), inForce, commands);
+      int entryFormat = format;
+      var entry =
+          new PendingEntry(++lastCallId, EntryTime.now(clock, entryFormat), entryFormat, commands);
       syncing = entry;
       sentNanos = Clock.system().nanoTime();
       timer = null;

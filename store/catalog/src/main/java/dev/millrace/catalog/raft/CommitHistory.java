@@ -88,7 +88,7 @@ final class CommitHistory implements AutoCloseable {
 
   /// Returns a run that covers a single entry. Its author is the random id of the Raft client in
   /// the leader's process.
-  static Run of(LogEntryProto entry) {
+  static Run runOf(LogEntryProto entry) {
     ByteBuffer client = entry.getStateMachineLogEntry().getClientId().asReadOnlyByteBuffer();
     long author = client.remaining() < Long.BYTES ? Run.NO_AUTHOR : client.getLong();
     return new Run(entry.getIndex(), entry.getIndex(), entry.getTerm(), author);
@@ -149,15 +149,15 @@ final class CommitHistory implements AutoCloseable {
   /// author. For example, if index 10 was committed here in term 3, no consistent log can have a
   /// term 4 entry at index 9.
   synchronized boolean contradicts(Run other) {
-    for (Run own : runs.reversed()) {
-      if (own.term() < other.term()) {
-        return own.last() >= other.first(); // Older runs end earlier.
+    for (Run committedRun : runs.reversed()) {
+      if (committedRun.term() < other.term()) {
+        return committedRun.last() >= other.first(); // Older runs end earlier.
       }
       boolean twoAuthors =
-          own.author() != other.author()
-              && own.author() != Run.NO_AUTHOR
+          committedRun.author() != other.author()
+              && committedRun.author() != Run.NO_AUTHOR
               && other.author() != Run.NO_AUTHOR;
-      if (own.term() == other.term() ? twoAuthors : other.last() >= own.first()) {
+      if (committedRun.term() == other.term() ? twoAuthors : other.last() >= committedRun.first()) {
         return true;
       }
     }

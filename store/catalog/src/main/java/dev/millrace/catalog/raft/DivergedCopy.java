@@ -138,8 +138,8 @@ final class DivergedCopy {
       String lines = lost.stream().map(DivergedCopy::line).collect(Collectors.joining("\n"));
       CatalogFiles.replace(list, (lines + "\n").getBytes(UTF_8));
     }
-    Set<String> chosen = Set.copyOf(Files.readAllLines(list));
-    return lost.stream().filter(version -> chosen.contains(line(version))).toList();
+    Set<String> listedAsLost = Set.copyOf(Files.readAllLines(list));
+    return lost.stream().filter(version -> listedAsLost.contains(line(version))).toList();
   }
 
   private static String line(ObjectRef version) {

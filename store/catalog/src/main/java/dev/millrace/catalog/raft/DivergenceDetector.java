@@ -40,7 +40,7 @@ final class DivergenceDetector {
     return history;
   }
 
-  List<MasterId> masters() {
+  List<MasterId> divergedMasters() {
     return List.copyOf(diverged);
   }
 
@@ -76,15 +76,15 @@ final class DivergenceDetector {
       return Optional.of(0L);
     }
     try {
-      List<Run> theirs =
+      List<Run> otherRuns =
           masterPeers.ask(
               other.node(),
               MasterCalls.COMMITTED,
               new VoterIdentity(voter.lineage(), voter.group(), other));
-      if (theirs.stream().anyMatch(history::contradicts)) {
+      if (otherRuns.stream().anyMatch(history::contradicts)) {
         markDiverged(other);
       }
-      return Optional.of(theirs.isEmpty() ? 0 : theirs.getLast().term());
+      return Optional.of(otherRuns.isEmpty() ? 0 : otherRuns.getLast().term());
     } catch (MillraceException e) {
       // An older release responds to an unknown call with UNAVAILABLE.
       return e.code() == ErrorCode.UNAVAILABLE
@@ -97,8 +97,8 @@ final class DivergenceDetector {
   ///
   /// @return the remaining diverged masters that respond
   List<NodeId> pruneAndListResponding() {
-    diverged.removeIf(master -> !masterPeers.hasRole(master.node()));
-    return masters().stream()
+    diverged.removeIf(master -> !masterPeers.hasMasterRole(master.node()));
+    return divergedMasters().stream()
         .filter(master -> {
           Optional<VoterIdentity> now = voterOf(master.node());
           if (now.filter(its -> its.group().equals(voter.group()) && !its.master().equals(master))

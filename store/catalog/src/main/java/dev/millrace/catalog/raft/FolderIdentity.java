@@ -61,11 +61,11 @@ record FolderIdentity(
     return new FolderIdentity(ids.timeOrdered(), ids.timeOrdered(), node, state, life, 0);
   }
 
-  FolderIdentity inState(State other) {
+  FolderIdentity withState(State other) {
     return new FolderIdentity(cluster, group, node, other, life, incarnation);
   }
 
-  FolderIdentity inLife(long other) {
+  FolderIdentity withLife(long other) {
     return new FolderIdentity(cluster, group, node, state, other, incarnation);
   }
 

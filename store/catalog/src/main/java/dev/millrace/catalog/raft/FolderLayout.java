@@ -45,8 +45,8 @@ final class FolderLayout {
 
   /// A folder that is ready for Ratis to open.
   ///
-  /// @param logIsThere whether a log exists. If not, Ratis creates one
-  record Prepared(FolderIdentity identity, boolean logIsThere, RocksTables tables) {}
+  /// @param logExists whether a log exists. If not, Ratis creates one
+  record Prepared(FolderIdentity identity, boolean logExists, RocksTables tables) {}
 
   /// Checks the folder and opens the tables. A new folder is initialised, and so is one whose
   /// creation was interrupted.
@@ -89,7 +89,7 @@ final class FolderLayout {
   /// Marks the folder as ready. Call it once Ratis has created its log.
   void markReady(Prepared prepared) {
     if (prepared.identity().state() != FolderIdentity.State.READY) {
-      prepared.identity().inState(FolderIdentity.State.READY).write(config.folder());
+      prepared.identity().withState(FolderIdentity.State.READY).write(config.folder());
     }
   }
 

@@ -26,7 +26,7 @@ final class FolderLock implements AutoCloseable {
     try {
       Files.createDirectories(folder);
       ProcessLock lock =
-          ProcessLock.take(file)
+          ProcessLock.tryAcquire(file)
               .orElseThrow(() ->
                   new MillraceException(
                       ErrorCode.HOME_IN_USE,

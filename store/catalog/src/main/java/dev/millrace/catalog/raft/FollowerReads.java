@@ -63,7 +63,7 @@ final class FollowerReads {
         throw e;
       }
       if (e.code() == ErrorCode.CORRUPT_CATALOG) {
-        membership.retire(String.valueOf(e.getMessage()));
+        membership.requestReplacement(String.valueOf(e.getMessage()));
       }
       backOffUntilNanos = Clock.system().nanoTime() + BACK_OFF.toNanos();
       return Optional.empty();
@@ -72,7 +72,7 @@ final class FollowerReads {
 
   private static long readIndex(
       Replica replica, CoalescedRequest<ReadPoint> rounds, Duration timeout) {
-    ReadPoint point = MasterPeers.await("asking the leader", rounds.next(), timeout);
+    ReadPoint point = MasterPeers.await("asking the leader", rounds.nextResponse(), timeout);
     if (!point.replica().equals(replica)) {
       throw MasterPeers.unavailable("the copy of this one is being replaced");
     }

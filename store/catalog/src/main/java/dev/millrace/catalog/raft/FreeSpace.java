@@ -67,7 +67,9 @@ final class FreeSpace {
   FreeSpace(Path folder, long reserveBytes, LongSupplier unflushedBytes) {
     this.folder = folder;
     this.reserveBytes =
-        reserveBytes == CatalogConfig.DEFAULT_FREE_RESERVE ? ofDisk(folder) : reserveBytes;
+        reserveBytes == CatalogConfig.DEFAULT_FREE_RESERVE
+            ? defaultReserveFor(folder)
+            : reserveBytes;
     this.reserve =
         new ReserveFile(
             folder.resolve("reserve"), Math.min(RESERVE_FILE_BYTES, this.reserveBytes / 4));
@@ -75,7 +77,7 @@ final class FreeSpace {
     measure();
   }
 
-  private static long ofDisk(Path folder) {
+  private static long defaultReserveFor(Path folder) {
     try {
       return reserveOf(Files.getFileStore(folder).getTotalSpace());
     } catch (IOException e) {
@@ -127,7 +129,7 @@ final class FreeSpace {
 
   /// Allocates the reserve file at shutdown from the remaining space, leaving a little for the
   /// volumes, which close later.
-  void takeReserve() {
+  void allocateReserveAtShutdown() {
     measure();
     allocateReserve(freeBytes.get() - VOLUMES_BYTES);
   }
@@ -193,7 +195,7 @@ final class FreeSpace {
   }
 
   /// Counts bytes written to the log, and measures the free space again after enough of them.
-  void wrote(long bytes) {
+  void recordWritten(long bytes) {
     if (bytesUntilNextMeasurement.addAndGet(-bytes) < 0) {
       measure();
     }
@@ -207,7 +209,7 @@ final class FreeSpace {
     if (freeBytes.get() >= reserveBytes) {
       return;
     }
-    boolean mayUseReserve = freeing(command);
+    boolean mayUseReserve = mayUseReserve(command);
     long needed = mayUseReserve ? neededToFree() + bytesToLeaveForDeletes(command) : reserveBytes;
     if (freeBytes.get() < needed) {
       // Measure again, so that recently freed space can be used at once.
@@ -252,13 +254,13 @@ final class FreeSpace {
 
   /// Whether these record changes are small enough to be allowed on a full disk, as a sign-in or a
   /// revocation must be.
-  private static boolean small(List<RecordChange> changes) {
+  private static boolean isSmallChange(List<RecordChange> changes) {
     return RecordChange.valueBytes(changes) <= SMALL_RECORDS_BYTES;
   }
 
   /// Returns whether a command may use the reserve, because it frees space or is needed to keep the
   /// store running.
-  private static boolean freeing(CatalogCommand<?> command) {
+  private static boolean mayUseReserve(CatalogCommand<?> command) {
     return switch (command) {
       case CatalogCommand.DestroyVersion c -> true;
       case CatalogCommand.AddDeleteMarker c -> true;
@@ -271,11 +273,12 @@ final class FreeSpace {
       case CatalogCommand.SetRegistry c -> true; // otherwise no node could start
       case CatalogCommand.EndJob c -> true;
       case CatalogCommand.SetLease c -> true;
-      case CatalogCommand.Fenced<?> c -> freeing(c.command());
-      case IfReplaceable<?> c -> freeing(c.command());
-      case CatalogCommand.IfCurrent<?> c -> freeing(c.command());
-      case CatalogCommand.ChangeRecords c -> small(c.changes());
-      case CatalogCommand.WithRecords<?> c -> small(c.changes()) && freeing(c.command());
+      case CatalogCommand.Fenced<?> c -> mayUseReserve(c.command());
+      case IfReplaceable<?> c -> mayUseReserve(c.command());
+      case CatalogCommand.IfCurrent<?> c -> mayUseReserve(c.command());
+      case CatalogCommand.ChangeRecords c -> isSmallChange(c.changes());
+      case CatalogCommand.WithRecords<?> c ->
+          isSmallChange(c.changes()) && mayUseReserve(c.command());
       case CatalogCommand.ForgetJob c -> true;
       case CatalogCommand.RedactJob c -> true;
       case CatalogCommand.RestoreJob c -> false;

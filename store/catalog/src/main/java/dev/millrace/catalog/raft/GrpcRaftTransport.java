@@ -114,18 +114,18 @@ final class GrpcRaftTransport implements RaftTransport {
   }
 
   @Override
-  public boolean beginsAlone(FolderIdentity identity) {
+  public boolean startsAsSoleVoter(FolderIdentity identity) {
     return identity.state() == FolderIdentity.State.RESTORED;
   }
 
   @Override
   public RaftServer.Builder server(RaftProperties properties, FolderLayout.Prepared folder)
       throws IOException {
-    if (!folder.logIsThere()) {
+    if (!folder.logExists()) {
       files.markAsOriginal();
     }
-    if (beginsAlone(folder.identity())) {
-      RaftSettings.electAtOnce(properties);
+    if (startsAsSoleVoter(folder.identity())) {
+      RaftSettings.shortenFirstElection(properties);
     }
     configureElections(properties);
     configureReplication(properties);
@@ -190,7 +190,7 @@ final class GrpcRaftTransport implements RaftTransport {
 
   @Override
   public void committed(LogEntryProto entry) {
-    history.add(CommitHistory.of(entry));
+    history.add(CommitHistory.runOf(entry));
   }
 
   @Override

@@ -28,7 +28,7 @@ final class LeaderMaintenance {
   private static final class Stall {
     final long matchIndex;
     int steps;
-    int stepsAnswering;
+    int stepsResponding;
     boolean logChecked;
 
     Stall(long matchIndex) {
@@ -61,14 +61,15 @@ final class LeaderMaintenance {
     if (!term.isCurrent()) {
       return;
     }
-    voters.forgetRemovals();
-    if (voters.takeRenewedTwice()) {
+    voters.expireRemovals();
+    if (voters.pollRepeatedIncarnation()) {
       membership.verify(replica);
       replica.catalog().checkpoint();
     }
     helpLaggards();
-    voters.damage().ifPresent(membership::report);
-    if (voters.damage().isPresent() || (!replica.catalog().hasRoom() && term.othersHaveRoom())) {
+    voters.damage().ifPresent(membership::setOperatorNotice);
+    if (voters.damage().isPresent()
+        || (!replica.catalog().hasFreeSpace() && term.othersHaveRoom())) {
       voters.handOver();
     }
     removeFormerVoters();
@@ -92,17 +93,18 @@ final class LeaderMaintenance {
 
   private void help(Replica.Follower follower, Stall stall) {
     stall.steps++;
-    stall.stepsAnswering = follower.responds() ? stall.stepsAnswering + 1 : 0;
+    stall.stepsResponding = follower.responds() ? stall.stepsResponding + 1 : 0;
     // An appender that can't read the log sends no heartbeats either, so its follower looks
     // unresponsive. Ask the follower directly.
     if (!stall.logChecked
         && stall.steps % STEPS_BEFORE_LOG_CHECK == 0
         && masterPeers.state(follower.id().node()).join().isPresent()) {
-      voters.checkLogAfter(stall.matchIndex);
+      voters.repairLogAfter(stall.matchIndex);
       stall.logChecked = true;
     }
-    if (stall.stepsAnswering >= STEPS_BEFORE_NO_OP && Integer.bitCount(stall.stepsAnswering) == 1) {
-      term.touch("lagging follower");
+    if (stall.stepsResponding >= STEPS_BEFORE_NO_OP
+        && Integer.bitCount(stall.stepsResponding) == 1) {
+      term.appendNoOp("lagging follower");
     }
   }
 
@@ -112,7 +114,7 @@ final class LeaderMaintenance {
     Optional<NodeId> former =
         replica.voterSet().current().stream()
             .map(voter -> voter.id().node())
-            .filter(node -> mapIsFromThisLeader && !masterPeers.hasRole(node))
+            .filter(node -> mapIsFromThisLeader && !masterPeers.hasMasterRole(node))
             .findFirst();
     stepsWithoutRole = former.isPresent() ? stepsWithoutRole + 1 : 0;
     if (stepsWithoutRole > STEPS_WITHOUT_ROLE) {

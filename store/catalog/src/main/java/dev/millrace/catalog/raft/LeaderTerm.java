@@ -114,7 +114,7 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
   }
 
   /// Appends a no-op entry.
-  void touch(String reason) {
+  void appendNoOp(String reason) {
     sender.execute(new CatalogCommand.Touch(Optional.of(reason)));
   }
 
@@ -146,7 +146,7 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
   /// share one poll of the voters.
   long readIndex() {
     try {
-      return readIndexes.next().get();
+      return readIndexes.nextResponse().get();
     } catch (ExecutionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
     } catch (InterruptedException e) {
@@ -159,7 +159,7 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
   /// voter is polled.
   long readIndex(State follower) {
     MasterId voter = follower.voter().orElseThrow(MasterPeers::notLeader).master();
-    if (!follows(voter, follower)) {
+    if (!isInThisTerm(voter, follower)) {
       throw MasterPeers.notLeader();
     }
     long index = replica.commitIndex();
@@ -197,7 +197,7 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
   ///   confirms it
   void confirmBy(VoterSet voters, Predicate<MasterId> counted) {
     requireStillLeader();
-    Set<MasterId> agreeing = poll(voters, counted, this::follows);
+    Set<MasterId> agreeing = poll(voters, counted, this::isInThisTerm);
     requireStillLeader();
     if (!voters.isMajority(agreeing)) {
       throw MasterPeers.unavailable(
@@ -238,7 +238,7 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
   /// Returns whether a state was reported in this term by this exact voter, and not by an earlier
   /// or later incarnation of it. A master gets a new incarnation when it rejoins with an empty
   /// catalog.
-  boolean follows(MasterId voter, State state) {
+  boolean isInThisTerm(MasterId voter, State state) {
     return state.term() == number && state.voter().equals(Optional.of(voterOf(voter)));
   }
 

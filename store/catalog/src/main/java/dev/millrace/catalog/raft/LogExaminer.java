@@ -96,7 +96,7 @@ final class LogExaminer {
         if (entry == null) {
           break;
         }
-        reader.accept(file.content(offset));
+        reader.accept(file.parseEntry(offset));
         offset = entry.end();
       }
     }
@@ -149,8 +149,8 @@ final class LogExaminer {
     if (lastCommandOffset >= 0) {
       // Check that this release can read the entries. The data format never decreases, so it is
       // enough to check the last entry.
-      EntryCodec.requireKnown(
-          file.content(lastCommandOffset).getStateMachineLogEntry().getLogData().toByteArray());
+      EntryCodec.requireSupportedFormat(
+          file.parseEntry(lastCommandOffset).getStateMachineLogEntry().getLogData().toByteArray());
     }
     if (segment.open()) {
       finishOpen(file, offset, next);
@@ -169,7 +169,7 @@ final class LogExaminer {
 
   private void finishOpen(SegmentFile file, int offset, long next) throws IOException {
     if (!file.zerosFrom(offset)) {
-      if (file.intactAfter(offset, next).isPresent() || !file.tornAt(offset)) {
+      if (file.findIntactEntryAfter(offset, next).isPresent() || !file.tornAt(offset)) {
         throw corrupt(file.path(), offset, next, "its checksum does not match");
       }
       LOG.warn("event=catalog-log-tail-cut file={} offset={} entry={}", file.path(), offset, next);
@@ -185,7 +185,7 @@ final class LogExaminer {
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,
             StandardOpenOption.TRUNCATE_EXISTING)) {
-      ByteBuffer kept = ByteBuffer.wrap(file.front(length));
+      ByteBuffer kept = ByteBuffer.wrap(file.firstBytes(length));
       while (kept.hasRemaining()) {
         out.write(kept);
       }

@@ -48,7 +48,7 @@ final class MasterFolder {
                     .formatted(folder)));
   }
 
-  static MillraceException holdsNothing(Path folder) {
+  static MillraceException noCatalogError(Path folder) {
     return new MillraceException(
         ErrorCode.PRECONDITION_FAILED,
         "catalog %s: it holds no copy of a cluster's catalog: use the home of a master"
@@ -65,7 +65,7 @@ final class MasterFolder {
 
   /// Makes this node the only voter of a new Raft group, whose initial state is everything in the
   /// folder.
-  void found(Lineage lineage) {
+  void bootstrapGroup(Lineage lineage) {
     FolderIdentity previous = identity(folder);
     if (previous.state() != FolderIdentity.State.FOUNDING) {
       if (previous.inCluster()) {
@@ -74,7 +74,7 @@ final class MasterFolder {
       // Check for damage before changing anything.
       try (RocksTables tables = layout.prepare().tables()) {
         if (previous.inCluster() && tables.applied().index() < 0) {
-          throw holdsNothing(folder);
+          throw noCatalogError(folder);
         }
       }
     }
@@ -93,15 +93,15 @@ final class MasterFolder {
   private void finishFounding(FolderIdentity founding) {
     try (RocksTables tables = new RocksTables(layout.database())) {
       executeLog(layout.raft(), tables);
-      CatalogFiles.discard(layout.raft());
+      CatalogFiles.deleteAtomically(layout.raft());
       // Use term 0, so that the new log's first election starts term 1.
-      tables.renumber(new Applied(0, Math.max(0, tables.applied().index())));
+      tables.resetAppliedPosition(new Applied(0, Math.max(0, tables.applied().index())));
       layout.checkpoints().format();
       layout.checkpoints().take(tables);
     } catch (IOException e) {
       throw CatalogFiles.failure(folder, e);
     }
-    founding.inState(FolderIdentity.State.RESTORED).write(folder);
+    founding.withState(FolderIdentity.State.RESTORED).write(folder);
   }
 
   /// Applies all log entries that the tables lack, whether or not they were committed.
@@ -154,7 +154,7 @@ final class MasterFolder {
       votes(identity).reconcile(identity.voter().master());
     }
     try {
-      layout.checkpoints().dropIncoming(0);
+      layout.checkpoints().deleteFailedTransfers(0);
     } catch (IOException e) {
       throw CatalogFiles.failure(folder, e);
     }
@@ -165,7 +165,7 @@ final class MasterFolder {
   ///
   /// @param diverged whether the old contents have committed changes that the cluster lacks, and
   ///   must be kept as a [DivergedCopy] instead
-  void beginAs(ClusterId cluster, VoterIdentity voter, boolean diverged) {
+  void beginNewIncarnation(ClusterId cluster, VoterIdentity voter, boolean diverged) {
     Path unfinished = folder.resolve(DivergedCopy.PREFIX + "unfinished");
     boolean keepAsDiverged = diverged || Files.exists(unfinished);
     Path aside = keepAsDiverged ? unfinished : folder.resolve("set-aside");

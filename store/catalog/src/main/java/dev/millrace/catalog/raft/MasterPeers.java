@@ -47,14 +47,14 @@ final class MasterPeers {
   }
 
   /// Returns the other nodes that have the master role, whether or not they are voters.
-  List<NodeId> others() {
+  List<NodeId> otherMasters() {
     return map().with(Role.MASTER).stream()
         .map(Member::id)
         .filter(node -> !node.equals(view.self()))
         .toList();
   }
 
-  boolean hasRole(NodeId node) {
+  boolean hasMasterRole(NodeId node) {
     return map().member(node).filter(member -> member.has(Role.MASTER)).isPresent();
   }
 
@@ -71,7 +71,9 @@ final class MasterPeers {
   /// Returns a master's state as of some moment after this call, or empty if it doesn't respond in
   /// time.
   CompletableFuture<Optional<State>> state(NodeId node) {
-    return states.computeIfAbsent(node, _ -> new CoalescedRequest<>(() -> askState(node))).next();
+    return states
+        .computeIfAbsent(node, _ -> new CoalescedRequest<>(() -> askState(node)))
+        .nextResponse();
   }
 
   private Optional<State> askState(NodeId node) {

@@ -84,17 +84,17 @@ final class OfflineCatalog implements AutoCloseable {
 
   /// Turns the folder into a catalog, which will start a new log when it is opened.
   ///
-  /// @param life the number that identifies the new log's history (see `Lineage`). It must be
+  /// @param generation the number that identifies the new log's history (see `Lineage`). It must be
   ///   higher than that of every other catalog or catalog copy in this node's data directory
   /// @return the index of the last entry applied
-  long finish(long life) {
+  long finish(long generation) {
     FolderLayout layout = new FolderLayout(config);
     long index = Math.max(0, tables.applied().index());
     try {
       // Use term 0, so that the new log's first election starts term 1.
-      tables.renumber(new Applied(0, index));
+      tables.resetAppliedPosition(new Applied(0, index));
       layout.checkpoints().take(tables);
-      FolderIdentity.fresh(config.ids(), config.self(), FolderIdentity.State.RESTORED, life)
+      FolderIdentity.fresh(config.ids(), config.self(), FolderIdentity.State.RESTORED, generation)
           .write(config.folder());
       return index;
     } catch (IOException e) {

@@ -117,13 +117,13 @@ final class PendingEntry {
   /// Returns the entry for the state machine. It is built from the callers' own command objects, so
   /// that they needn't be decoded again. A test checks that decoding gives equal objects.
   EntryCodec.Entry entry() {
-    List<CatalogCommand<?>> own = new ArrayList<>(commands.size());
+    List<CatalogCommand<?>> originalCommands = new ArrayList<>(commands.size());
     List<CommandId> ids = new ArrayList<>(commands.size());
     for (PendingCommand command : commands) {
-      own.add(command.command);
+      originalCommands.add(command.command);
       ids.add(command.id);
     }
-    return new EntryCodec.Entry(time, own, ids, format);
+    return new EntryCodec.Entry(time, originalCommands, ids, format);
   }
 
   long sizeBytes() {

@@ -144,7 +144,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
 
   private State start() {
     RaftDivision division =
-        RaftDivision.open(config, transport, batcher::entryDurable, this::answered, this::failed);
+        RaftDivision.open(
+            config, transport, batcher::entryDurable, this::onEntryResponded, this::failed);
     return new State.Running(division);
   }
 
@@ -156,8 +157,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   /// Converts a failure from inside Ratis into a `MillraceException`.
   static MillraceException asMillrace(Path where, @Nullable Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof MillraceException known) {
-        return known;
+      if (cause instanceof MillraceException millraceFailure) {
+        return millraceFailure;
       }
       if (!(cause instanceof ExecutionException || cause instanceof CompletionException)
           && cause instanceof IOException io
@@ -189,7 +190,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
       requireRunning();
       space.admit(command);
     } catch (MillraceException e) {
-      throw undecided(e);
+      throw asNonFinalFailure(e);
     }
     return (R) batcher.execute(id, command, atMost, term);
   }
@@ -197,7 +198,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   /// Converts a failure that occurred before the command was sent. An error code of kind USER is
   /// changed to `UNAVAILABLE`. The caller would otherwise take it as a final refusal of the command
   /// itself, although an earlier attempt may have been executed.
-  private static MillraceException undecided(MillraceException why) {
+  private static MillraceException asNonFinalFailure(MillraceException why) {
     return why.code().kind() == ErrorCode.Kind.USER
         ? new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(why.getMessage()), why)
         : why;
@@ -220,12 +221,12 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   }
 
   /// Sets the feature format (the version of the stored data) in which later entries are written.
-  void writeIn(int format) {
+  void setWriteFormat(int format) {
     batcher.setFormat(format);
   }
 
   /// Whether the disk has enough free space for ordinary commands.
-  boolean hasRoom() {
+  boolean hasFreeSpace() {
     return space.hasRoom();
   }
 
@@ -271,10 +272,10 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
         "catalog: its log failed or its leader changed while the change was in progress: check whether it was made, then try again");
   }
 
-  private void answered(PendingEntry entry) {
+  private void onEntryResponded(PendingEntry entry) {
     if (state instanceof State.Running running
         && running.division().machine().unregisterPending(entry)) {
-      space.wrote(entry.sizeBytes());
+      space.recordWritten(entry.sizeBytes());
       executedBytes.addAndGet(entry.sizeBytes());
       batcher.entryEnded(entry);
     }
@@ -512,7 +513,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     }
     try {
       if (reserveIsDue()) {
-        space.takeReserve();
+        space.allocateReserveAtShutdown();
       }
     } finally {
       folderLock.close();

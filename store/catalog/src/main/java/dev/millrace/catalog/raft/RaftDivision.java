@@ -119,10 +119,10 @@ final class RaftDivision implements AutoCloseable {
     group =
         RaftGroupId.valueOf(
             new UUID(prepared.identity().group().high(), prepared.identity().group().low()));
-    machine.reportTo(transport, config.onApplied());
+    machine.setListeners(transport, config.onApplied());
     RaftPeer self = transport.self(prepared.identity());
     peer = self.getId();
-    boolean isSoleVoter = transport.beginsAlone(prepared.identity());
+    boolean isSoleVoter = transport.startsAsSoleVoter(prepared.identity());
     RaftServer built = null;
     boolean started = false;
     try {
@@ -134,7 +134,7 @@ final class RaftDivision implements AutoCloseable {
               .setThreadGroup(new RatisThreads())
               .setStateMachine(machine)
               .setOption(
-                  prepared.logIsThere()
+                  prepared.logExists()
                       ? RaftStorage.StartupOption.RECOVER
                       : RaftStorage.StartupOption.FORMAT)
               .build();
@@ -142,7 +142,7 @@ final class RaftDivision implements AutoCloseable {
       server = built;
       division = built.getDivision(group);
       submitter = division instanceof RaftClientAsynchronousProtocol direct ? direct : server;
-      machine.started(division.getInfo()::getCurrentTerm);
+      machine.onServerStarted(division.getInfo()::getCurrentTerm);
       if (isSoleVoter) {
         awaitLeadership(layout.raft(), new StartWait(transport::showProgress));
       }

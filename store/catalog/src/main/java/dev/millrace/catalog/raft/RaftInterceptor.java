@@ -177,7 +177,7 @@ final class RaftInterceptor implements ServerInterceptor {
                 && history.contradicts(
                     new Run(before.getIndex(), before.getIndex(), before.getTerm(), Run.NO_AUTHOR)))
             || append.getEntriesList().stream()
-                .map(CommitHistory::of)
+                .map(CommitHistory::runOf)
                 .anyMatch(history::contradicts);
     // A leader of an earlier term may legitimately lack later commits. Ratis rejects it anyway.
     if (contradicts && append.getLeaderTerm() >= started.getInfo().getCurrentTerm()) {

@@ -92,14 +92,14 @@ final class RaftSettings {
   /// Configures a single voter. It needn't wait for others before electing itself, or step down
   /// after a pause, since nobody else could have been elected.
   static void configureSingleVoter(RaftProperties properties) {
-    electAtOnce(properties);
+    shortenFirstElection(properties);
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, PAUSE_MAX);
     RaftServerConfigKeys.setSleepDeviationThreshold(properties, PAUSE_MAX);
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, false);
     RaftConfigKeys.Rpc.setType(properties, new LocalRpcType());
   }
 
-  static void electAtOnce(RaftProperties properties) {
+  static void shortenFirstElection(RaftProperties properties) {
     TimeDuration soon = TimeDuration.valueOf(FIRST_ELECTION_MILLIS, TimeUnit.MILLISECONDS);
     TimeDuration bitLater = TimeDuration.valueOf(2 * FIRST_ELECTION_MILLIS, TimeUnit.MILLISECONDS);
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, soon);

@@ -26,7 +26,7 @@ interface RaftTransport {
       }
 
       @Override
-      public boolean beginsAlone(FolderIdentity identity) {
+      public boolean startsAsSoleVoter(FolderIdentity identity) {
         return true;
       }
 
@@ -42,7 +42,7 @@ interface RaftTransport {
 
   /// Whether this server is known to be the only voter. If not, it starts with an empty group, and
   /// learns the voters from its folder or from a leader.
-  boolean beginsAlone(FolderIdentity identity);
+  boolean startsAsSoleVoter(FolderIdentity identity);
 
   /// Returns a server builder with these properties and this transport.
   RaftServer.Builder server(RaftProperties properties, FolderLayout.Prepared folder)

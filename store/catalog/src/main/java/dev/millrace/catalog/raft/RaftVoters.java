@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// A voter's id consists of its node id and an *incarnation* number. A master that starts over with
 /// an empty log must not vote under its old id, so it first gets a new incarnation
-/// (`newIncarnation`), and then asks to become a voter (`claim`). A `VoterIdentity` is a voter's id
-/// together with its Raft group.
+/// (`newIncarnation`), and then asks to become a voter (`addVoter`). A `VoterIdentity` is a voter's
+/// id together with its Raft group.
 final class RaftVoters implements Voters {
   /// How many election timeouts a voter must be unresponsive for before it is reported. A busy
   /// machine occasionally misses a heartbeat, which is no reason to advise removing it.
@@ -91,8 +91,8 @@ final class RaftVoters implements Voters {
       handOver();
       throw MasterPeers.notLeader();
     }
-    term.touch("incarnation");
-    replica.voterSet().of(node).ifPresent(voter -> leaving.add(voter.id()));
+    term.appendNoOp("incarnation");
+    replica.voterSet().findByNode(node).ifPresent(voter -> leaving.add(voter.id()));
     if (!givenNewIncarnation.add(node)) {
       renewedTwice.set(true);
     }
@@ -101,14 +101,14 @@ final class RaftVoters implements Voters {
 
   /// Whether any master has needed a second incarnation in this term since the last call, which
   /// suggests that the data this leader sent it was damaged.
-  boolean takeRenewedTwice() {
+  boolean pollRepeatedIncarnation() {
     return renewedTwice.getAndSet(false);
   }
 
   /// Makes a master a voter, replacing its earlier incarnation if there is one.
   ///
   /// @return false if the master needs a new incarnation first
-  boolean claim(NodeId node, VoterRequest request) {
+  boolean addVoter(NodeId node, VoterRequest request) {
     MasterId id = request.voter().master();
     Member member = requireExpectedMaster(node, request.raft());
     if (!id.node().equals(node) || request.voter().lineage() > term.lineage()) {
@@ -123,12 +123,15 @@ final class RaftVoters implements Voters {
       return true;
     }
     if (request.wasVoter()
-        || voters.of(node).filter(held -> held.id().incarnation() > id.incarnation()).isPresent()) {
+        || voters
+            .findByNode(node)
+            .filter(existing -> existing.id().incarnation() > id.incarnation())
+            .isPresent()) {
       return false;
     }
     requireNoChange(changing.get());
     // Check the log first. If it is unreadable, Ratis would add the voter but never catch it up.
-    checkLogAfter(replica.catalog().division().machine().checkpointIndex());
+    repairLogAfter(replica.catalog().division().machine().checkpointIndex());
     List<Master> next = new ArrayList<>(voters.without(node));
     next.add(new Master(id, request.raft(), member.addresses().data()));
     change(voters, next);
@@ -138,9 +141,9 @@ final class RaftVoters implements Voters {
   /// Checks that the log after `index` can be read, as replication would need. If an entry is
   /// damaged, a checkpoint replaces it, both here and for the follower. This works because the
   /// tables already contain the entry's effects.
-  synchronized void checkLogAfter(long index) {
+  synchronized void repairLogAfter(long index) {
     replica
-        .unreadableAfter(index)
+        .firstUnreadableEntryAfter(index)
         .ifPresent(damaged -> {
           LOG.warn("event=master-log-damaged entry={}", damaged);
           replica.catalog().checkpoint();
@@ -148,7 +151,7 @@ final class RaftVoters implements Voters {
         });
   }
 
-  /// Returns a description of the damage that [#checkLogAfter] found, if any.
+  /// Returns a description of the damage that [#repairLogAfter] found, if any.
   Optional<String> damage() {
     return Optional.ofNullable(damage);
   }
@@ -169,11 +172,11 @@ final class RaftVoters implements Voters {
   }
 
   /// Expires old removals, so that those masters can become voters again.
-  void forgetRemovals() {
+  void expireRemovals() {
     removedNanos
         .entrySet()
         .removeIf(removal ->
-            !masterPeers.hasRole(removal.getKey())
+            !masterPeers.hasMasterRole(removal.getKey())
                 || clock.nanoTime() - removal.getValue() > REJOIN_DELAY.toNanos());
   }
 
@@ -183,7 +186,7 @@ final class RaftVoters implements Voters {
     requireNoChange(!lastChangeEndsInTime());
     term.confirm();
     VoterSet voters = replica.voterSet();
-    if (voters.of(node).isEmpty()) {
+    if (voters.findByNode(node).isEmpty()) {
       return;
     }
     requireNoChange(changing.get());
@@ -255,7 +258,7 @@ final class RaftVoters implements Voters {
     Function<MasterStatus, Optional<State>> stateOf =
         voter ->
             Optional.ofNullable(states.get(node(voter)))
-                .filter(state -> term.follows(voter.master().id(), state));
+                .filter(state -> term.isInThisTerm(voter.master().id(), state));
     Optional<MasterStatus> successor =
         candidates.stream()
             .filter(voter -> stateOf.apply(voter).isPresent())
@@ -289,7 +292,7 @@ final class RaftVoters implements Voters {
     List<Replica.Follower> followers = replica.followers();
     List<MasterStatus> all = new ArrayList<>();
     for (Master voter : replica.voterSet().current()) {
-      Replica.Follower known =
+      Replica.Follower progress =
           followers.stream()
               .filter(follower -> follower.id().equals(voter.id()))
               .findFirst()
@@ -300,8 +303,8 @@ final class RaftVoters implements Voters {
               : new MasterStatus(
                   voter,
                   false,
-                  known.silence() < silence,
-                  Math.max(0, committed - known.matchIndex())));
+                  progress.silence() < silence,
+                  Math.max(0, committed - progress.matchIndex())));
     }
     return all;
   }
@@ -318,8 +321,8 @@ final class RaftVoters implements Voters {
       throw refused(self, "it does not support format " + next, "upgrade it first");
     }
     if (next > format()) {
-      replica.catalog().writeIn(next);
-      term.touch("format");
+      replica.catalog().setWriteFormat(next);
+      term.appendNoOp("format");
       LOG.info("event=format-raised format={}", next);
     }
   }
@@ -378,7 +381,7 @@ final class RaftVoters implements Voters {
                   + "'",
               false));
     }
-    if (state.filter(known -> known.voter().isPresent() && !known.hasRoom()).isPresent()) {
+    if (state.filter(reported -> reported.voter().isPresent() && !reported.hasRoom()).isPresent()) {
       return Optional.of(
           new Problem("the catalog's disk of " + master + " is full", "free space on it", false));
     }

@@ -155,7 +155,7 @@ final class Replica implements AutoCloseable {
   }
 
   /// Returns the entries that this replica knows to be committed, as ranges of consecutive entries.
-  List<Run> committed() {
+  List<Run> committedRuns() {
     return history.runs();
   }
 
@@ -200,14 +200,14 @@ final class Replica implements AutoCloseable {
 
   VoterSet voterSet() {
     RaftConfiguration now = raft.getRaftConf();
-    Parsed known = parsed;
-    if (known == null || !known.configuration().equals(now)) {
-      known =
+    Parsed cached = parsed;
+    if (cached == null || !cached.configuration().equals(now)) {
+      cached =
           new Parsed(
               now, new VoterSet(masters(now.getCurrentPeers()), masters(now.getPreviousPeers())));
-      parsed = known;
+      parsed = cached;
     }
-    return known.voterSet();
+    return cached.voterSet();
   }
 
   private static List<Master> masters(Collection<RaftPeer> peers) {
@@ -300,7 +300,7 @@ final class Replica implements AutoCloseable {
   /// Checks that the committed log entries after `index` can be read.
   ///
   /// @return the index of the first unreadable entry, if any
-  OptionalLong unreadableAfter(long index) {
+  OptionalLong firstUnreadableEntryAfter(long index) {
     RaftLog log = raft.getRaftLog();
     long last = commitIndex();
     for (long next = Math.max(index + 1, log.getStartIndex()); next <= last; next++) {
@@ -333,7 +333,7 @@ final class Replica implements AutoCloseable {
     try {
       RaftStorageMetadata vote = raft.getRaftStorage().getMetadataFile().getMetadata();
       votes.copyVote(new VoteFiles.Vote(vote.getTerm(), vote.getVotedFor().toString()));
-      division.checkpoints().dropIncoming(1);
+      division.checkpoints().deleteFailedTransfers(1);
     } catch (IOException e) {
       throw CatalogFiles.failure(Path.of("raft"), e);
     }

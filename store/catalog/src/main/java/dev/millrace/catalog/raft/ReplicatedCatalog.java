@@ -42,8 +42,9 @@ import org.slf4j.LoggerFactory;
 /// master can serve a query, once a quorum has confirmed the leader. While this master is the
 /// leader, it also runs the leader's background tasks (*duties*). Thread-safe.
 ///
-/// The folder must either have been set up by [CatalogFolder#foundCluster] or be empty. A master
-/// whose folder is empty or unusable automatically gets a copy from the leader and becomes a voter.
+/// The folder must either have been set up by [CatalogFolder#bootstrapCluster] or be empty. A
+/// master whose folder is empty or unusable automatically gets a copy from the leader and becomes a
+/// voter.
 public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicatedCatalog.class);
 
@@ -124,13 +125,13 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
             procedures.serve(MasterCalls.READ_INDEX, (_, requester) -> readIndex(requester)),
             procedures.serve(
                 MasterCalls.READ_INDEX_IN_TERM,
-                (_, requester) -> leading().term().readIndex(requester)),
+                (_, requester) -> requireLeadership().term().readIndex(requester)),
             procedures.serve(
                 MasterCalls.NEW_INCARNATION,
-                (node, raft) -> leading().voters().newIncarnation(node, raft)),
+                (node, raft) -> requireLeadership().voters().newIncarnation(node, raft)),
             procedures.serve(
                 MasterCalls.BECOME_VOTER,
-                (node, request) -> leading().voters().claim(node, request)));
+                (node, request) -> requireLeadership().voters().addVoter(node, request)));
   }
 
   /// Registers the background tasks to run in each term in which this master is the leader. Call it
@@ -157,7 +158,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   }
 
   private void beginTerm(Replica replica, long number) {
-    replica.catalog().writeIn(replica.catalog().read(CatalogCore::format));
+    replica.catalog().setWriteFormat(replica.catalog().read(CatalogCore::format));
     LeaderTerm term = new LeaderTerm(replica, number, masterPeers, config);
     RaftVoters voters = new RaftVoters(term, masterPeers);
     Ticker maintenance =
@@ -186,10 +187,10 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
       return;
     }
     endDuties();
-    Leading now = leading;
-    if (now != null && now.term().isCurrent()) {
-      duties = dutiesOfTerm.apply(now.term());
-      termOfRunningDuties = now.term();
+    Leading current = leading;
+    if (current != null && current.term().isCurrent()) {
+      duties = dutiesOfTerm.apply(current.term());
+      termOfRunningDuties = current.term();
     }
   }
 
@@ -200,12 +201,12 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     ending.close();
   }
 
-  private Leading leading() {
-    Leading now = leading;
-    if (now == null) {
+  private Leading requireLeadership() {
+    Leading current = leading;
+    if (current == null) {
       throw MasterPeers.notLeader();
     }
-    return now;
+    return current;
   }
 
   Replica replica() {
@@ -219,7 +220,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
 
   @Override
   public <R> R execute(CommandId id, CatalogCommand<R> command, Duration atMost) {
-    return leading().term().execute(id, command, atMost);
+    return requireLeadership().term().execute(id, command, atMost);
   }
 
   @Override
@@ -230,9 +231,9 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   @Override
   public <R> R query(CatalogQuery<R> query, ReadBarrier barrier) {
     try {
-      Leading now = leading;
-      if (now != null) {
-        return now.term().query(query, barrier);
+      Leading current = leading;
+      if (current != null) {
+        return current.term().query(query, barrier);
       }
       Duration timeout = replica().timeout();
       if (leader().isEmpty()) {
@@ -240,10 +241,10 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
       }
       return followerReads.query(query, barrier, timeout);
     } catch (MillraceException e) {
-      if (e.code() != ErrorCode.CORRUPT_CATALOG || masterPeers.others().isEmpty()) {
+      if (e.code() != ErrorCode.CORRUPT_CATALOG || masterPeers.otherMasters().isEmpty()) {
         throw e;
       }
-      membership.retire(String.valueOf(e.getMessage()));
+      membership.requestReplacement(String.valueOf(e.getMessage()));
       throw MasterPeers.unavailable(
           "the copy of " + config.self().brief() + " is damaged and will be replaced");
     }
@@ -256,16 +257,16 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
 
   private List<MasterCalls.Run> committed(MasterCalls.VoterIdentity asked) {
     Replica replica = replica();
-    return replica.voter().equals(asked) ? replica.committed() : List.of();
+    return replica.voter().equals(asked) ? replica.committedRuns() : List.of();
   }
 
   /// Recovers file versions that the cluster has lost, but that this master still has in a catalog
   /// copy that it set aside (a [DivergedCopy]). Call it periodically, from a single thread.
   ///
   /// @param store reads a version and stores it in the given bucket, which may not exist yet
-  public void recoverLost(BiConsumer<StoredVersion, BucketName> store) {
+  public void recoverLostVersions(BiConsumer<StoredVersion, BucketName> store) {
     try {
-      membership.divergedCopies().recover(this::upToDate, store);
+      membership.divergedCopies().recover(this::caughtUpCatalog, store);
     } catch (MillraceException e) {
       DutyRun.failed(e);
     }
@@ -274,17 +275,17 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   /// Exports a checkpoint that includes everything acknowledged before the call, even on a
   /// follower.
   public void exportCurrent(Path folder) {
-    var _ = upToDate().exportCheckpoint(folder);
+    var _ = caughtUpCatalog().exportCheckpoint(folder);
   }
 
-  private RaftCatalog upToDate() {
+  private RaftCatalog caughtUpCatalog() {
     RaftCatalog catalog = replica().catalog();
     var _ = query(new CatalogQuery.ListLeases()); // waits until this replica catches up
     return catalog;
   }
 
   private long readIndex(MasterCalls.VoterIdentity requester) {
-    LeaderTerm term = leading().term();
+    LeaderTerm term = requireLeadership().term();
     if (!requester.equals(term.voterOf(requester.master()))) {
       throw MasterPeers.notLeader(); // not the leader of the requester's group
     }
@@ -301,27 +302,27 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     return new Voters() {
       @Override
       public List<MasterStatus> list() {
-        return leading().voters().list();
+        return requireLeadership().voters().list();
       }
 
       @Override
       public void remove(NodeId node) {
-        leading().voters().remove(node);
+        requireLeadership().voters().remove(node);
       }
 
       @Override
       public int format() {
-        return leading().voters().format();
+        return requireLeadership().voters().format();
       }
 
       @Override
       public void raiseFormat(int next) {
-        leading().voters().raiseFormat(next);
+        requireLeadership().voters().raiseFormat(next);
       }
 
       @Override
       public List<Problem> problems() {
-        return leading().voters().problems();
+        return requireLeadership().voters().problems();
       }
     };
   }
@@ -388,10 +389,10 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   }
 
   private void handOver() {
-    Leading now = leading;
-    if (now != null) {
+    Leading current = leading;
+    if (current != null) {
       try {
-        now.voters().handOver();
+        current.voters().handOver();
       } catch (MillraceException e) {
         LOG.info("event=master-hand-over-failed reason=\"{}\"", e.getMessage());
       }

@@ -135,7 +135,7 @@ final class SegmentFile {
 
   /// Searches the bytes after `offset` for an intact entry whose index is greater than `index`, and
   /// returns the index of the first one found.
-  OptionalLong intactAfter(int offset, long index) {
+  OptionalLong findIntactEntryAfter(int offset, long index) {
     for (int at = offset + 1; at < bytes.length - CRC_BYTES; at++) {
       Extent extent = bytes[at] == 0 ? null : extentAt(at);
       if (extent != null
@@ -226,12 +226,12 @@ final class SegmentFile {
     return varint;
   }
 
-  byte[] front(int length) {
+  byte[] firstBytes(int length) {
     return Arrays.copyOf(bytes, length);
   }
 
   /// Parses the intact entry at an offset.
-  LogEntryProto content(int offset) throws IOException {
+  LogEntryProto parseEntry(int offset) throws IOException {
     return LogEntryProto.parseDelimitedFrom(
         new ByteArrayInputStream(bytes, offset, length() - offset));
   }

@@ -26,18 +26,18 @@ record SlowLeaderDetector(
   private static final Logger LOG = LoggerFactory.getLogger(SlowLeaderDetector.class);
 
   void step() {
-    WriteLatency own = latency.get();
-    if (own.lasting()) {
+    WriteLatency ownLatency = latency.get();
+    if (ownLatency.lasting()) {
       membership
           .replica()
           .filter(Replica::isElected)
-          .ifPresent(replica -> handOverIfOthersFaster(replica, own.delay()));
+          .ifPresent(replica -> handOverIfOthersFaster(replica, ownLatency.delay()));
     }
   }
 
   private void handOverIfOthersFaster(Replica replica, Duration delay) {
     Set<MasterId> fasterMasters =
-        masterPeers.states(masterPeers.others()).values().stream()
+        masterPeers.states(masterPeers.otherMasters()).values().stream()
             .filter(it ->
                 it.hasRoom() && it.delay().multipliedBy(REQUIRED_SPEED_RATIO).compareTo(delay) < 0)
             .flatMap(it -> it.voter().stream())

@@ -90,10 +90,10 @@ final class VoteFiles {
     }
   }
 
-  synchronized void copyVote(Vote now) {
-    if (!now.equals(lastCopiedVote)) {
-      writeChecked(voteCopy, now.text());
-      lastCopiedVote = now;
+  synchronized void copyVote(Vote current) {
+    if (!current.equals(lastCopiedVote)) {
+      writeChecked(voteCopy, current.text());
+      lastCopiedVote = current;
     }
   }
 
@@ -120,11 +120,11 @@ final class VoteFiles {
   /// higher term is kept, and this master is treated as having already voted in it. The voters are
   /// restored from the copy; if that is outdated, the log still has the newer entry.
   synchronized void reconcile(MasterId self) {
-    Optional<Vote> own = read(vote).flatMap(Vote::parse);
+    Optional<Vote> ratisVote = read(vote).flatMap(Vote::parse);
     Optional<Vote> copy = readChecked(voteCopy).flatMap(Vote::parse);
-    if (!own.equals(copy)) {
-      Vote cast = new Vote(Math.max(term(own), term(copy)), self.toString());
-      LOG.warn("event=master-vote-settled term={} copy={}", term(own), term(copy));
+    if (!ratisVote.equals(copy)) {
+      Vote cast = new Vote(Math.max(term(ratisVote), term(copy)), self.toString());
+      LOG.warn("event=master-vote-settled term={} copy={}", term(ratisVote), term(copy));
       write(vote, cast.text());
       writeChecked(voteCopy, cast.text());
     }

@@ -98,7 +98,7 @@ final class VoterMembership implements AutoCloseable {
         : new State(
             Optional.of(open.voter()),
             open.term(),
-            open.catalog().hasRoom(),
+            open.catalog().hasFreeSpace(),
             isDiverged() ? DIVERGED : Objects.requireNonNullElse(unfitReason, notice),
             divergedCopies.problems(),
             delay);
@@ -111,12 +111,12 @@ final class VoterMembership implements AutoCloseable {
   }
 
   private boolean isDiverged() {
-    DivergenceDetector known = divergence;
-    return known != null && !known.masters().isEmpty();
+    DivergenceDetector detector = divergence;
+    return detector != null && !detector.divergedMasters().isEmpty();
   }
 
   /// Requests that this replica be replaced as soon as the other masters form a quorum without it.
-  void retire(String reason) {
+  void requestReplacement(String reason) {
     unfitReason = reason;
   }
 
@@ -126,14 +126,14 @@ final class VoterMembership implements AutoCloseable {
       open.catalog().verify();
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.CORRUPT_CATALOG) {
-        retire(String.valueOf(e.getMessage()));
+        requestReplacement(String.valueOf(e.getMessage()));
       }
       throw e;
     }
   }
 
   /// Records a message for the operator, which is reported until the process exits.
-  void report(String what) {
+  void setOperatorNotice(String what) {
     notice = what;
   }
 
@@ -145,26 +145,26 @@ final class VoterMembership implements AutoCloseable {
     lastTryNanos = clock.nanoTime();
     try {
       divergedCopies.rescan();
-      Collection<State> others = masterPeers.states(masterPeers.others()).values();
+      Collection<State> others = masterPeers.states(masterPeers.otherMasters()).values();
       others.forEach(other ->
           other
               .voter()
               .ifPresent(
                   voter -> highestPeerLineage = Math.max(highestPeerLineage, voter.lineage())));
       FolderIdentity identity = folder.check(lineage());
-      DivergenceDetector known = divergenceTracker(identity);
-      known.compare(others);
-      if (yieldToDiverged(known)) {
+      DivergenceDetector detector = divergenceTracker(identity);
+      detector.compare(others);
+      if (setAsideIfOutvoted(detector)) {
         identity = folder.check(lineage());
       }
-      long doubtfulTerm = folder.votes(identity).suspiciousTerm().orElse(0);
-      long highestTerm = others.stream().mapToLong(State::term).max().orElse(doubtfulTerm);
+      long suspiciousTerm = folder.votes(identity).suspiciousTerm().orElse(0);
+      long highestTerm = others.stream().mapToLong(State::term).max().orElse(suspiciousTerm);
       // The vote file has a term far above the other masters', which suggests damage, so ask for a
       // new incarnation. If none is granted, keep the term, because a term that is too high only
       // costs an election.
-      if (doubtfulTerm > highestTerm + 1
+      if (suspiciousTerm > highestTerm + 1
           && reincarnate(
-              "its vote file names term " + doubtfulTerm + ", the others know " + highestTerm)) {
+              "its vote file names term " + suspiciousTerm + ", the others know " + highestTerm)) {
         identity = folder.check(lineage());
       }
       folder.reconcile(identity);
@@ -180,7 +180,7 @@ final class VoterMembership implements AutoCloseable {
       onRoleChange.run();
     } catch (MillraceException e) {
       closeAfterFailure(e);
-      if (e.code().kind() == ErrorCode.Kind.USER || masterPeers.others().isEmpty()) {
+      if (e.code().kind() == ErrorCode.Kind.USER || masterPeers.otherMasters().isEmpty()) {
         throw e;
       }
     }
@@ -188,18 +188,18 @@ final class VoterMembership implements AutoCloseable {
 
   /// Returns the divergence tracker, which is kept when the replica is reopened.
   private DivergenceDetector divergenceTracker(FolderIdentity identity) {
-    DivergenceDetector known = divergence;
-    if (known == null) {
-      known = new DivergenceDetector(identity.voter(), folder.history(), masterPeers);
-      divergence = known;
+    DivergenceDetector detector = divergence;
+    if (detector == null) {
+      detector = new DivergenceDetector(identity.voter(), folder.history(), masterPeers);
+      divergence = detector;
     }
-    return known;
+    return detector;
   }
 
   /// Sets this replica aside if a master whose commit history contradicts it leads a quorum that
   /// doesn't include this master. Returns whether the replica was set aside.
-  private boolean yieldToDiverged(DivergenceDetector known) {
-    for (NodeId other : known.pruneAndListResponding()) {
+  private boolean setAsideIfOutvoted(DivergenceDetector detector) {
+    for (NodeId other : detector.pruneAndListResponding()) {
       if (reincarnate(
           DIVERGED,
           () ->
@@ -213,12 +213,12 @@ final class VoterMembership implements AutoCloseable {
 
   /// Compares commit histories with the leader once per term. If two leaders have had the same term
   /// number, Raft's own log matching wouldn't necessarily replace one's entries with the other's.
-  private void compareWithLeader(Replica open, DivergenceDetector known) {
+  private void compareWithLeader(Replica open, DivergenceDetector detector) {
     long term = open.term();
     if (term > comparedTerm
         && open.leaderId()
             .filter(leader -> !leader.equals(open.self().id()))
-            .flatMap(known::compare)
+            .flatMap(detector::compare)
             .filter(last -> last >= term)
             .isPresent()) {
       comparedTerm = term;
@@ -237,15 +237,18 @@ final class VoterMembership implements AutoCloseable {
     if (!divergedCopies.isEmpty()) {
       divergedCopies.rescan();
     }
-    boolean hasMasterRole = masterPeers.hasRole(config.self());
-    DivergenceDetector known = divergence;
-    if (hasMasterRole && known != null) {
-      replica().ifPresent(open -> compareWithLeader(open, known));
-      yieldToDiverged(known);
+    boolean hasMasterRole = masterPeers.hasMasterRole(config.self());
+    DivergenceDetector detector = divergence;
+    if (hasMasterRole && detector != null) {
+      replica().ifPresent(open -> compareWithLeader(open, detector));
+      setAsideIfOutvoted(detector);
     }
     String reason = unfitReason;
     boolean backoffElapsed = clock.nanoTime() - lastTryNanos >= backOffNanos;
-    if (hasMasterRole && backoffElapsed && reason != null && !masterPeers.others().isEmpty()) {
+    if (hasMasterRole
+        && backoffElapsed
+        && reason != null
+        && !masterPeers.otherMasters().isEmpty()) {
       reincarnate(reason);
     }
     if (hasMasterRole && backoffElapsed && replica == null) {
@@ -267,7 +270,7 @@ final class VoterMembership implements AutoCloseable {
     }
     whyClosed = reason;
     if (why.code().kind() == ErrorCode.Kind.CORRUPT) {
-      retire(reason);
+      requestReplacement(reason);
     }
     boolean wasSteady = clock.nanoTime() - lastTryNanos > STABLE_AFTER.toNanos();
     backOffNanos =
@@ -298,7 +301,7 @@ final class VoterMembership implements AutoCloseable {
       return false;
     }
     close();
-    folder.beginAs(masterPeers.map().cluster(), voter, lacksCommitted(voter));
+    folder.beginNewIncarnation(masterPeers.map().cluster(), voter, lacksCommitted(voter));
     divergence = null;
     comparedTerm = 0;
     unfitReason = null;
@@ -316,9 +319,9 @@ final class VoterMembership implements AutoCloseable {
         divergenceTracker(identity);
       }
     }
-    DivergenceDetector known = divergence;
-    if (known != null) {
-      known.compare(masterPeers.states(masterPeers.others()).values());
+    DivergenceDetector detector = divergence;
+    if (detector != null) {
+      detector.compare(masterPeers.states(masterPeers.otherMasters()).values());
     }
     return isDiverged();
   }
@@ -326,20 +329,21 @@ final class VoterMembership implements AutoCloseable {
   private void requestVoterSeat(Replica open) {
     VoterSet voters = open.voterSet();
     Optional<Master> recorded =
-        voters.of(config.self()).filter(voter -> voter.id().equals(open.self().id()));
+        voters.findByNode(config.self()).filter(voter -> voter.id().equals(open.self().id()));
     if (recorded.isPresent() && voters.current().size() == 1) {
       return;
     }
     if (recorded.isPresent() && !recorded.get().raft().equals(open.self().raft())) {
-      retire("its address was " + recorded.get().raft() + " and is " + open.self().raft());
+      requestReplacement(
+          "its address was " + recorded.get().raft() + " and is " + open.self().raft());
     } else if (recorded.isEmpty() || open.leader().isEmpty()) {
       MasterCalls.VoterRequest request =
           new MasterCalls.VoterRequest(open.voter(), open.self().raft(), recorded.isPresent());
       // Try each master once. Searching for the leader would keep this thread from its other work.
-      for (NodeId other : masterPeers.others()) {
+      for (NodeId other : masterPeers.otherMasters()) {
         try {
           if (!masterPeers.ask(other, MasterCalls.BECOME_VOTER, request)) {
-            retire("it was removed as a voter");
+            requestReplacement("it was removed as a voter");
           }
           return;
         } catch (MillraceException e) {

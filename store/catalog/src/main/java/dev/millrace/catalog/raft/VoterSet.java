@@ -24,7 +24,7 @@ record VoterSet(List<Master> current, List<Master> previous) {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  Optional<Master> of(NodeId node) {
+  Optional<Master> findByNode(NodeId node) {
     return current.stream().filter(voter -> voter.id().node().equals(node)).findFirst();
   }
 

@@ -76,7 +76,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
   /// The number of a table's flushed files that triggers a compaction. On a node that stored small
   /// objects, compaction used 1% of the CPU with this value and `WRITE_BUFFER_BYTES`, and 13% with
   /// both halved.
-  private static final int FILES_MERGED = 8;
+  private static final int COMPACTION_TRIGGER_FILES = 8;
 
   /// The size of the block cache that all tables share. A page of a delimited listing reads one
   /// block per entry. With a quarter of this cache, listing a million keys took three times as
@@ -160,7 +160,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
       }
       applied = readApplied();
       checkFormat(fresh);
-      StoredFormat.requireKnown(this);
+      StoredFormat.requireSupported(this);
       opened = true;
     } catch (RocksDBException e) {
       throw RocksErrors.of(folder, e);
@@ -169,7 +169,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
           ErrorCode.IO_ERROR, "catalog " + folder + ": " + e.getMessage() + ": check the disk", e);
     } finally {
       if (!opened) {
-        releaseOwned();
+        closeNativeResources();
       }
     }
   }
@@ -257,7 +257,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     return new ColumnFamilyOptions()
         .setWriteBufferSize(WRITE_BUFFER_BYTES)
         .setTargetFileSizeBase(FILE_BYTES)
-        .setLevel0FileNumCompactionTrigger(FILES_MERGED)
+        .setLevel0FileNumCompactionTrigger(COMPACTION_TRIGGER_FILES)
         .setCompressionType(compression)
         .setLevelCompactionDynamicLevelBytes(true)
         .setTableFormatConfig(
@@ -273,7 +273,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     return reference;
   }
 
-  private void releaseOwned() {
+  private void closeNativeResources() {
     while (!nativeResources.isEmpty()) {
       nativeResources.pop().close();
     }
@@ -404,7 +404,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
 
   /// Overwrites the recorded term and index of the last applied entry, for a catalog that is
   /// starting a new log.
-  public void renumber(Applied position) {
+  public void resetAppliedPosition(Applied position) {
     try (WriteBatch batch = new WriteBatch()) {
       putApplied(batch, position);
       db.write(writeOptions, batch);
@@ -484,7 +484,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     try {
       if (!closed) {
         closed = true;
-        releaseOwned();
+        closeNativeResources();
       }
     } finally {
       lifetime.writeLock().unlock();

@@ -26,9 +26,10 @@ final class BarrierTest {
           answered.join();
           return questions.incrementAndGet();
         });
-    CompletableFuture<Integer> first = rounds.next();
+    CompletableFuture<Integer> first = rounds.nextResponse();
     asked.join();
-    List<CompletableFuture<Integer>> all = List.of(first, rounds.next(), rounds.next());
+    List<CompletableFuture<Integer>> all =
+        List.of(first, rounds.nextResponse(), rounds.nextResponse());
     answered.complete(null);
 
     assertThat(all.stream().map(CompletableFuture::join)).containsExactly(1, 2, 2);

@@ -59,7 +59,7 @@ final class DivergenceDetectorTest {
     a.start();
     TestMasters.await(() -> {
       a.catalog()
-          .recoverLost((version, _) -> {
+          .recoverLostVersions((version, _) -> {
             throw new IllegalStateException("stored twice: " + version.key());
           });
       assertThat(problems()).contains("1 of 1 lost files");
@@ -151,14 +151,15 @@ final class DivergenceDetectorTest {
         .containsExactly(a);
     TestMasters.await(() -> {
       a.catalog()
-          .recoverLost((_, _) -> {
+          .recoverLostVersions((_, _) -> {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "its node is off");
           });
       assertThat(problems()).contains("0 of 1 lost files", "files/lost: its node is off");
     });
     List<String> stored = new ArrayList<>();
     TestMasters.await(() -> {
-      a.catalog().recoverLost((version, _) -> stored.add(version.bucket() + "/" + version.key()));
+      a.catalog()
+          .recoverLostVersions((version, _) -> stored.add(version.bucket() + "/" + version.key()));
       assertThat(problems()).contains("1 of 1 lost files", "millrace cp -r recovered-");
     });
     assertThat(stored).containsExactly("files/lost");

@@ -31,8 +31,8 @@ final class FolderIdentityTest {
     assertThat(read.state()).isEqualTo(FolderIdentity.State.READY);
     assertThat(CatalogFolder.lineage(temp))
         .contains(new Lineage(Lineage.FIRST_LIFE, Id128.parse(ID)));
-    CatalogFolder.beginLife(temp, 7);
-    assertThat(FolderIdentity.read(temp)).contains(read.inLife(7));
+    CatalogFolder.setGeneration(temp, 7);
+    assertThat(FolderIdentity.read(temp)).contains(read.withLife(7));
   }
 
   @Test

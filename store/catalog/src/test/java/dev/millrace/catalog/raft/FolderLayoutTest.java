@@ -35,7 +35,7 @@ final class FolderLayoutTest {
             usual.onApplied());
     FolderLayout.Prepared prepared = new FolderLayout(config).prepare();
     prepared.tables().close();
-    return prepared.logIsThere();
+    return prepared.logExists();
   }
 
   private Path raftFile(String name) throws IOException {
@@ -56,7 +56,7 @@ final class FolderLayoutTest {
   void aVoteAmongOthersOutlivesAStartThatDidNotEnd() throws IOException {
     Path vote = raftFile("raft-meta");
     byte[] cast = Files.readAllBytes(vote);
-    FolderIdentity.read(temp).orElseThrow().inState(FolderIdentity.State.MAKING).write(temp);
+    FolderIdentity.read(temp).orElseThrow().withState(FolderIdentity.State.MAKING).write(temp);
     assertThat(prepare(Voters.RECORDED)).isTrue();
     assertThat(vote).hasBinaryContent(cast);
     assertThat(prepare(Voters.EMBEDDED)).isFalse();

@@ -80,7 +80,7 @@ final class FreeSpaceTest {
         .isInstanceOf(MillraceException.class);
     assertThat(reserve).isEmptyFile();
     assertThat(full.reserveReleased()).isTrue();
-    full.takeReserve();
+    full.allocateReserveAtShutdown();
     assertThat(Files.size(reserve)).isEqualTo(32 * ByteUnits.MIB);
   }
 }

@@ -97,7 +97,7 @@ final class IncarnationTest {
     assertFails(ErrorCode.HOME_VERSION, "master of a cluster", () -> RaftCatalog.open(only.config));
     replaceByCopy(only);
     assertFails(ErrorCode.CORRUPT_LOG, "masters recover", only::start);
-    CatalogFolder.recoverAlone(only.config);
+    CatalogFolder.recoverAsOnlyVoter(only.config);
     only.start();
     masters.assertWorking("recovered");
 
@@ -117,7 +117,7 @@ final class IncarnationTest {
     survivor.kill();
     CatalogFiles.deleteTree(survivor.path("db")); // what the tables had in memory only
 
-    assertThat(CatalogFolder.recoverAlone(survivor.config)).isEqualTo(2);
+    assertThat(CatalogFolder.recoverAsOnlyVoter(survivor.config)).isEqualTo(2);
     survivor.start();
     assertThat(TestMasters.eventually(survivor::buckets)).contains("logged");
     former.start();
@@ -151,10 +151,12 @@ final class IncarnationTest {
     }
     Path folder = node.config.folder();
     Path obstacle = Files.createSymbolicLink(node.path("checkpoints"), Path.of("nowhere"));
-    assertFails(ErrorCode.IO_ERROR, "checkpoints", () -> CatalogFolder.foundCluster(node.config));
+    assertFails(
+        ErrorCode.IO_ERROR, "checkpoints", () -> CatalogFolder.bootstrapCluster(node.config));
     Files.delete(obstacle);
 
-    assertThat(CatalogFolder.foundCluster(node.config)).isEqualTo(CatalogFolder.cluster(folder));
+    assertThat(CatalogFolder.bootstrapCluster(node.config))
+        .isEqualTo(CatalogFolder.cluster(folder));
     node.start();
     masters.assertWorking("after");
   }

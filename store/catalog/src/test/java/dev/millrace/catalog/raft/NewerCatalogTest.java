@@ -105,7 +105,7 @@ final class NewerCatalogTest {
   @Test
   void aLogOfANewerFormatIsRefusedAndGetsNoEntry() throws IOException {
     try (RaftCatalog catalog = CatalogFolders.open(folder)) {
-      catalog.writeIn(EntryCodec.FORMAT + 1);
+      catalog.setWriteFormat(EntryCodec.FORMAT + 1);
       catalog.execute(TestMasters.bucket("first"));
     }
     CatalogFiles.deleteTree(folder.resolve("db"));

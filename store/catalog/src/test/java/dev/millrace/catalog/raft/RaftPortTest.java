@@ -123,7 +123,7 @@ final class RaftPortTest {
   void aCheckpointIsRefusedUnlessItsSenderShowsAHistoryThatFits() throws IOException {
     ManagedChannel master = connect(masters.authority);
     assertDenied(() -> sendPiece(master, "silent", 0));
-    MasterCalls.Run own = server.replica().committed().getLast();
+    MasterCalls.Run own = server.replica().committedRuns().getLast();
     callerHasCommitted(new MasterCalls.Run(own.last(), own.last(), own.term() + 1, 1));
     assertDenied(() -> sendPiece(master, "diverged", 0));
   }

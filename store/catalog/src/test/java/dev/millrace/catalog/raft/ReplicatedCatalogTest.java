@@ -360,10 +360,10 @@ final class ReplicatedCatalogTest {
     int older = FeatureFormat.CLUSTER - 1;
     Node first = masters.add();
     try (RaftCatalog embedded = RaftCatalog.open(first.config)) {
-      embedded.writeIn(older);
+      embedded.setWriteFormat(older);
       embedded.execute(bucket("files"));
     }
-    CatalogFolder.foundCluster(first.config);
+    CatalogFolder.bootstrapCluster(first.config);
     first.start();
     masters.client.execute(bucket("before"));
     Voters voters = first.catalog().voters();

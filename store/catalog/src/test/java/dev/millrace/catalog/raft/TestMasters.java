@@ -231,7 +231,7 @@ final class TestMasters implements AutoCloseable {
     try (RaftCatalog embedded = RaftCatalog.open(first.config)) {
       embedded.execute(bucket(BUCKET.toString()));
     }
-    CatalogFolder.foundCluster(first.config);
+    CatalogFolder.bootstrapCluster(first.config);
     first.start();
     for (int i = 1; i < voters; i++) {
       add().start();

@@ -37,7 +37,7 @@ public final class AlertRules {
   /// @param before the previously active alerts
   public static Map<String, String> ofCluster(ClusterStatus status, Map<String, String> before) {
     Map<String, String> alerts = new TreeMap<>();
-    addFiles(status.redundancy(), before, alerts);
+    addFileAlert(status.redundancy(), before, alerts);
     for (NodeStatus node : status.nodes()) {
       Member member = node.member();
       String id = member.id().brief();
@@ -51,9 +51,9 @@ public final class AlertRules {
         keepActive(before, DISK_FULL_PREFIX + id, alerts);
         keepActive(before, DISK_ABSENT_PREFIX + id, alerts);
       }
-      addDisks(id, machine, node.usage().disks(), before, alerts);
+      addFullDiskAlerts(id, machine, node.usage().disks(), before, alerts);
       if (member.has(Role.STORAGE)) {
-        addAbsent(id, machine, node.usage().disks(), alerts);
+        addAbsentDiskAlerts(id, machine, node.usage().disks(), alerts);
       }
     }
     return alerts;
@@ -63,21 +63,21 @@ public final class AlertRules {
   public static Map<String, String> ofMachine(
       List<NodeInfo> nodes, Redundancy redundancy, Map<String, String> before) {
     Map<String, String> alerts = new TreeMap<>();
-    addFiles(redundancy, before, alerts);
+    addFileAlert(redundancy, before, alerts);
     for (NodeInfo node : nodes) {
       String machine = "machine " + Text.printable(node.host());
       if (node.damagedChunks() > 0) {
         alerts.putIfAbsent(FILES_KEY, "files are at risk: " + machine + " has damaged chunks");
       }
-      addDisks(node.id().brief(), machine, node.disks(), before, alerts);
-      addAbsent(node.id().brief(), machine, node.disks(), alerts);
+      addFullDiskAlerts(node.id().brief(), machine, node.disks(), before, alerts);
+      addAbsentDiskAlerts(node.id().brief(), machine, node.disks(), alerts);
     }
     return alerts;
   }
 
   /// Adds the alert for lost or endangered files. While the leader is still counting copies, it
   /// assumes that unchecked copies are good, so any losses that it already reports are real.
-  private static void addFiles(
+  private static void addFileAlert(
       Redundancy redundancy, Map<String, String> before, Map<String, String> alerts) {
     if (redundancy.lost() > 0 || (!redundancy.counting() && redundancy.atRisk() > 0)) {
       alerts.put(
@@ -94,7 +94,7 @@ public final class AlertRules {
 
   /// Adds an alert for each absent disk. The key uses the path, because the disk's id may be
   /// unknown. Spaces are escaped, because keys can't contain them.
-  private static void addAbsent(
+  private static void addAbsentDiskAlerts(
       String node, String machine, List<DiskInfo> disks, Map<String, String> alerts) {
     for (DiskInfo disk : disks) {
       if (disk.absent()) {
@@ -106,7 +106,7 @@ public final class AlertRules {
     }
   }
 
-  private static void addDisks(
+  private static void addFullDiskAlerts(
       String node,
       String machine,
       List<DiskInfo> disks,
@@ -114,9 +114,9 @@ public final class AlertRules {
       Map<String, String> alerts) {
     for (DiskInfo disk : disks) {
       String key = DISK_FULL_PREFIX + node + "/" + disk.id();
-      long roomBytes = disk.capacityBytes() - disk.headRoomBytes();
+      long usableBytes = disk.capacityBytes() - disk.headRoomBytes();
       if (disk.freeBytes() - disk.headRoomBytes()
-          < roomBytes * (before.containsKey(key) ? FULL_UNTIL : FULL_BELOW)) {
+          < usableBytes * (before.containsKey(key) ? FULL_UNTIL : FULL_BELOW)) {
         alerts.put(
             key, "disk " + Text.printable(disk.path()) + " of " + machine + " is nearly full");
       }

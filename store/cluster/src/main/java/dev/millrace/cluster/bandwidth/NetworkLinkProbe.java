@@ -115,7 +115,7 @@ public final class NetworkLinkProbe {
   }
 
   /// Returns the link's bandwidth in bytes per second if it is slow, and otherwise empty.
-  public OptionalLong slowLine() {
+  public OptionalLong slowLinkBytesPerSecond() {
     return slowLine;
   }
 
@@ -137,9 +137,9 @@ public final class NetworkLinkProbe {
     }
     long rate = slowerDirection();
     slowInCrossCheck = false;
-    boolean crawled = isVerySlow();
+    boolean wasVerySlow = isVerySlow();
     slowLine = rate < SLOW_BYTES_PER_SECOND ? OptionalLong.of(rate) : OptionalLong.empty();
-    if (isVerySlow() != crawled) {
+    if (isVerySlow() != wasVerySlow) {
       LOG.info("event=line-measured crawls={}", isVerySlow());
     }
     nextMeasurementNanos =

@@ -109,14 +109,14 @@ public final class TrafficCounter {
   }
 
   private Set<String> select(Set<String> names) {
-    Optional<String> own = ownInterface.get().filter(names::contains);
+    Optional<String> nodeInterface = ownInterface.get().filter(names::contains);
     Set<String> cards = new HashSet<>();
-    own.map(Set::of).orElse(names).stream().flatMap(this::cards).forEach(cards::add);
+    nodeInterface.map(Set::of).orElse(names).stream().flatMap(this::cards).forEach(cards::add);
     // Some virtual machines and switch chips stack one card on another.
     cards.removeAll(cards.stream().flatMap(this::underlyingInterfaces).toList());
     // After nsenter, /sys still describes the previous network namespace.
     cards.retainAll(names);
-    return cards.isEmpty() ? own.map(Set::of).orElse(Set.of()) : cards;
+    return cards.isEmpty() ? nodeInterface.map(Set::of).orElse(Set.of()) : cards;
   }
 
   private Stream<String> cards(String name) {

@@ -78,7 +78,7 @@ public final class ClusterDuties {
     }
   }
 
-  /// Starts the leader's background task that keeps [#lastHeard] up to date.
+  /// Starts the leader's background task that keeps [#lastKnownStates] up to date.
   public Registration start(Duties duties) {
     return duties.startEach(Duty.DUTY_REPORTS, this::polls);
   }
@@ -115,11 +115,11 @@ public final class ClusterDuties {
   }
 
   /// Returns the other members' last responses, and this node's current states. Does not block.
-  public List<NodeDuties> lastHeard(Duties own) {
+  public List<NodeDuties> lastKnownStates(Duties localDuties) {
     return view.map().members().stream()
         .map(member ->
             member.id().equals(view.self())
-                ? NodeDuties.known(member.id(), own.states())
+                ? NodeDuties.known(member.id(), localDuties.states())
                 : lastResponseOf(member).duties)
         .toList();
   }

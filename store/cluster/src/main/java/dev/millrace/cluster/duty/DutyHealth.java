@@ -75,7 +75,7 @@ public record DutyHealth(List<NodeDuties> nodes) {
   private static boolean runsOnLeader(DutyState state) {
     return Stream.of(Duty.values())
         .filter(
-            duty -> duty.place() == DutyScope.LEADER || duty.place() == DutyScope.CLUSTER_LEADER)
+            duty -> duty.scope() == DutyScope.LEADER || duty.scope() == DutyScope.CLUSTER_LEADER)
         .anyMatch(duty -> duty.label().equals(state.name()));
   }
 

@@ -135,17 +135,18 @@ public final class BalancerController implements Registration {
 
   private synchronized LeaseResponse decide(NodeId caller, LeaseRequest request) {
     candidates.recordRequest(caller, request, clock.paced().nanoTime());
-    Optional<Member> next = auxiliary();
+    Optional<Member> bestCandidate = auxiliary();
     if (hasLease(caller, request)) {
-      if (next.isPresent()
-          && (candidates.displaces(next.get(), caller)
-              || (request.idle() && candidates.outranks(next.get(), caller, view.map())))) {
+      if (bestCandidate.isPresent()
+          && (candidates.mustReplaceHolder(bestCandidate.get(), caller)
+              || (request.idle()
+                  && candidates.outranks(bestCandidate.get(), caller, view.map())))) {
 
         return new LeaseResponse(0, false);
       }
       return new LeaseResponse(leases.renew(Lease.BALANCER).epoch(), false);
     }
-    boolean auxiliary = next.isPresent() && next.get().id().equals(caller);
+    boolean auxiliary = bestCandidate.isPresent() && bestCandidate.get().id().equals(caller);
     if (auxiliary && primary().isEmpty() && canFence()) {
       Holder holder = new Holder(caller, request.nonce(), request.pid(), clock.currentMillis());
       Lease granted =
@@ -200,13 +201,13 @@ public final class BalancerController implements Registration {
   }
 
   private synchronized Optional<Member> auxiliary() {
-    Optional<Member> next =
+    Optional<Member> bestCandidate =
         candidates.bestOtherCandidate(view.map(), this::hasLease, clock.paced().nanoTime());
-    if (!next.map(Member::id).equals(lastAuxiliary)) {
-      lastAuxiliary = next.map(Member::id);
+    if (!bestCandidate.map(Member::id).equals(lastAuxiliary)) {
+      lastAuxiliary = bestCandidate.map(Member::id);
       auxiliarySinceMillis = clock.currentMillis();
     }
-    return next;
+    return bestCandidate;
   }
 
   private Optional<NodeId> locate() {

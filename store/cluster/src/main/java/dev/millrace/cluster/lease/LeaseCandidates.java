@@ -65,7 +65,7 @@ final class LeaseCandidates {
 
   /// Whether the holder must give way even though it has jobs, because some gateways or workers
   /// can't reach it.
-  boolean displaces(Member candidate, NodeId holder) {
+  boolean mustReplaceHolder(Member candidate, NodeId holder) {
     Partitions currentPartitions = partitions.get();
     return candidate.liveness() == Liveness.OPEN
         && currentPartitions.affects(holder)

@@ -85,9 +85,9 @@ final class Leases {
     return assign(name, holder, length, 0);
   }
 
-  /// Changes the holder at once, with an epoch that is greater than `floor`.
-  Lease assign(String name, Optional<String> holder, Duration length, long floor) {
-    long last = Math.max(floor, find(name).map(Lease::epoch).orElse(0L));
+  /// Changes the holder at once, with an epoch that is greater than `epochFloor`.
+  Lease assign(String name, Optional<String> holder, Duration length, long epochFloor) {
+    long last = Math.max(epochFloor, find(name).map(Lease::epoch).orElse(0L));
     Lease lease = new Lease(name, last + 1, holder, length);
     markRenewed(lease, false);
     catalog.execute(new CatalogCommand.SetLease(lease));

@@ -52,7 +52,7 @@ public final class ClockProblems {
   /// @param peakMillis the latest date that the catalog has ever given to a change
   /// @param datesGoBack whether the cluster's storage format allows new changes to be dated earlier
   ///   than that
-  public static List<Problem> ofStore(Clock clock, long peakMillis, boolean datesGoBack) {
+  public static List<Problem> ofClockJumps(Clock clock, long peakMillis, boolean datesGoBack) {
     long latest = clock.latestMillis();
     long now = clock.currentMillis();
     long earliest = clock.earliestMillis();

@@ -54,8 +54,8 @@ public record ClockVote(long millis, long atNanos, boolean confirmed) {
   }
 
   /// Returns the machine's own time if it agrees with the vote, and the voted time otherwise.
-  public long correct(long ownMillis, long nowNanos) {
-    return agree(ownMillis, millisAt(nowNanos)) ? ownMillis : millisAt(nowNanos);
+  public long correctedMillis(long machineMillis, long nowNanos) {
+    return agree(machineMillis, millisAt(nowNanos)) ? machineMillis : millisAt(nowNanos);
   }
 
   private static boolean agree(long oneMillis, long otherMillis) {

@@ -69,17 +69,17 @@ public final class DiskProbe {
     running = null;
   }
 
-  private Sample worseOfRunningProbeAnd(Sample known) {
+  private Sample worseOfRunningProbeAnd(Sample worstSoFar) {
     Running now = running;
     Duration waited = Duration.ofNanos(now == null ? 0 : clock.nanoTime() - now.startNanos());
-    return now != null && waited.compareTo(known.delay()) > 0
+    return now != null && waited.compareTo(worstSoFar.delay()) > 0
         ? new Sample(now.folder(), waited)
-        : known;
+        : worstSoFar;
   }
 
   /// Whether a probe of the node's data directory has been blocked for at least `HUNG_AFTER`, and
   /// still is.
-  public boolean homeHangs() {
+  public boolean dataDirectoryIsHung() {
     Running now = running;
     return now != null
         && now.folder().equals(folders.getFirst())
@@ -93,7 +93,7 @@ public final class DiskProbe {
 
   /// Returns `slowDisks`, the slow disks reported by the volumes, plus the slowest probed folder if
   /// it is persistently slow.
-  public Map<String, Duration> addTo(Map<String, Duration> slowDisks) {
+  public Map<String, Duration> withProbedSlowDisk(Map<String, Duration> slowDisks) {
     Map<String, Duration> all = new HashMap<>(slowDisks);
     Sample worst = worseOfRunningProbeAnd(last);
     if (latency().lasting()) {

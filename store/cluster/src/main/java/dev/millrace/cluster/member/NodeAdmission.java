@@ -58,10 +58,9 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
     return !(hello.claim() instanceof Hello.Rejoin member && member.start().granted());
   }
 
-  private static boolean sharesPort(Addresses one, Addresses lastStartDescription) {
+  private static boolean sharesPort(Addresses one, Addresses other) {
     return !Collections.disjoint(
-        List.of(one.control(), one.data()),
-        List.of(lastStartDescription.control(), lastStartDescription.data()));
+        List.of(one.control(), one.data()), List.of(other.control(), other.data()));
   }
 
   /// Returns the registry with the node admitted, or throws the reason for refusing it.
@@ -81,16 +80,16 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
           ErrorCode.ACCESS_DENIED,
           "it was removed from the cluster: join with a new token and an empty home");
     }
-    Optional<Row> own =
+    Optional<Row> registered =
         registry.row(from.node()).filter(row -> row.member().curveKey().equals(from.curveKey()));
     return switch (hello.claim()) {
       // A node that is already registered is retrying because it missed the leader's response, so
       // don't use up the token again.
-      case Hello.Join join -> own.isPresent() ? registry : join(registry, join);
+      case Hello.Join join -> registered.isPresent() ? registry : join(registry, join);
       case Hello.Rejoin member ->
-          grant(
+          approveStart(
               registry,
-              own.orElseThrow(() ->
+              registered.orElseThrow(() ->
                   refusal(
                       ErrorCode.UNAUTHENTICATED,
                       "not a member of this cluster: join with a token and an empty home")),
@@ -102,9 +101,8 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
     Registry.StoredToken token = TokenRules.check(registry, join, nowMillis);
     checkClock();
     if (registry.members().stream()
-        .anyMatch(lastStartDescription ->
-            lastStartDescription.id().equals(from.node())
-                || lastStartDescription.curveKey().equals(from.curveKey()))) {
+        .anyMatch(existing ->
+            existing.id().equals(from.node()) || existing.curveKey().equals(from.curveKey()))) {
       throw refusal(
           ErrorCode.HOME_IN_USE, "another member has its id or its key: join with an empty home");
     }
@@ -120,20 +118,21 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
             Standing.SERVING,
             Liveness.JOINING,
             hello.tlsKey());
-    return register(TokenRules.use(registry, token), new Row(member, Bytes.EMPTY, nowMillis));
+    return register(
+        TokenRules.consumeOneUse(registry, token), new Row(member, Bytes.EMPTY, nowMillis));
   }
 
   /// Approves the start of an existing member, and decides its generation. A repeated request for
   /// the same start (with the same nonce) keeps its generation. If the registry has no nonce, as
   /// after a join or a restore, the rules are more lenient. Otherwise the generation must have
   /// increased, or the data directory is an old copy.
-  private Registry grant(Registry registry, Row row, NodeStart start) {
-    Member known = row.member();
+  private Registry approveStart(Registry registry, Row row, NodeStart start) {
+    Member registeredMember = row.member();
     String lastStartDescription =
-        known.addresses().control()
+        registeredMember.addresses().control()
             + " at "
             + Instant.ofEpochMilli(row.startedMillis()).truncatedTo(ChronoUnit.SECONDS);
-    if (running.contains(known.id())) {
+    if (running.contains(registeredMember.id())) {
       throw refusal(
           ErrorCode.HOME_IN_USE,
           "this home is a copy, and the node is running (started on %s): join with a token and an empty home"
@@ -142,31 +141,31 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
     boolean isSameStart = start.nonce().equals(row.nonce());
     int generation;
     if (isSameStart) {
-      generation = known.generation();
+      generation = registeredMember.generation();
     } else if (row.nonce().length() == 0 && !start.granted()) {
-      generation = Math.max(start.generation(), known.generation() + 1);
-    } else if (start.generation() > known.generation()
-        || (row.nonce().length() == 0 && start.generation() == known.generation())) {
+      generation = Math.max(start.generation(), registeredMember.generation() + 1);
+    } else if (start.generation() > registeredMember.generation()
+        || (row.nonce().length() == 0 && start.generation() == registeredMember.generation())) {
       generation = start.generation();
     } else {
       throw refusal(
           ErrorCode.HOME_IN_USE,
           "this home is an older copy (the node was last started on %s): start the newest home, or run 'millrace remove %s --lost' and join with an empty one"
-              .formatted(lastStartDescription, known.id().brief()));
+              .formatted(lastStartDescription, registeredMember.id().brief()));
     }
-    Map<String, String> labels = new HashMap<>(known.labels());
+    Map<String, String> labels = new HashMap<>(registeredMember.labels());
     labels.putAll(hello.labels());
     Member member =
         new Member(
-            known.id(),
-            known.curveKey(),
-            known.roles(),
+            registeredMember.id(),
+            registeredMember.curveKey(),
+            registeredMember.roles(),
             labels,
             hello.addresses(),
             generation,
-            known.standing(),
-            known.liveness(),
-            known.tlsKey());
+            registeredMember.standing(),
+            registeredMember.liveness(),
+            registeredMember.tlsKey());
     return register(
         registry, new Row(member, start.nonce(), isSameStart ? row.startedMillis() : nowMillis));
   }
@@ -205,20 +204,17 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
   }
 
   private void checkAddress(List<Member> members) {
-    for (Member lastStartDescription : members) {
-      if (running.contains(lastStartDescription.id())) {
+    for (Member member : members) {
+      if (running.contains(member.id())) {
         throw refusal(
             ErrorCode.CONFIGURATION,
             "node %s is running at its address %s: choose another address with --listen, or other ports"
-                .formatted(
-                    lastStartDescription.id().brief(), lastStartDescription.addresses().control()));
+                .formatted(member.id().brief(), member.addresses().control()));
       }
     }
     if (isLoopback(hello.addresses())
         && members.stream()
-            .noneMatch(lastStartDescription ->
-                lastStartDescription.has(Role.MASTER)
-                    && isLoopback(lastStartDescription.addresses()))) {
+            .noneMatch(member -> member.has(Role.MASTER) && isLoopback(member.addresses()))) {
       throw refusal(
           ErrorCode.CONFIGURATION,
           "other machines can't reach it at %s: specify its network address with --listen"
@@ -231,16 +227,14 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
   }
 
   private void checkSize(Member member, List<Member> all) {
-    if (SignedMap.entry(member).length() > SignedMap.MAX_ENTRY_BYTES) {
+    if (SignedMap.encodeEntry(member).length() > SignedMap.MAX_ENTRY_BYTES) {
       throw refusal(
           ErrorCode.TOO_LARGE,
           "its labels make its entry in the map larger than %s: shorten them"
               .formatted(ByteUnits.format(SignedMap.MAX_ENTRY_BYTES)));
     }
     if (all.size() > SignedMap.MAX_MEMBERS
-        || all.stream()
-                .mapToInt(lastStartDescription -> SignedMap.entry(lastStartDescription).length())
-                .sum()
+        || all.stream().mapToInt(each -> SignedMap.encodeEntry(each).length()).sum()
             > SignedMap.MAX_MAP_BYTES) {
       throw refusal(
           ErrorCode.TOO_LARGE,

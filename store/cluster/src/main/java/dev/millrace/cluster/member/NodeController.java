@@ -86,7 +86,7 @@ public final class NodeController
 
   /// Whether the last write failed in a way that leaves open whether it was executed.
   @GuardedBy("this")
-  private boolean inDoubt;
+  private boolean lastWriteUncertain;
 
   /// Publishes the term's first cluster map, and starts the background tasks.
   ///
@@ -111,7 +111,7 @@ public final class NodeController
     watch.publishRegistry(registry, revision);
     this.parts =
         Registration.of(
-            sessionListener.lead(new Admissions()),
+            sessionListener.installRegistrar(new Admissions()),
             watch,
             duties.start(Duty.MAP_VERSION, sessionListener::announce),
             duties.start(Duty.NODES, watch::step),
@@ -123,7 +123,7 @@ public final class NodeController
   private static StoredRegistry registryOfLineage(
       LeadershipTerm term, Membership membership, Clock clock) {
     SessionListener sessionListener = membership.sessionListener();
-    SignedMap.Notice own = sessionListener.notice();
+    SignedMap.Notice published = sessionListener.notice();
     StoredRegistry stored = term.catalog().query(new CatalogQuery.GetRegistry());
     Registry old = decode(stored);
     if (stored.revision() > 0 && old.lineage() == term.lineage()) {
@@ -132,16 +132,17 @@ public final class NodeController
     // Different secrets mean that the registry is from a cluster that this catalog belonged to
     // earlier.
     boolean mapIsNewer =
-        own.revision() > stored.revision() || !old.secrets().equals(sessionListener.secrets());
+        published.revision() > stored.revision()
+            || !old.secrets().equals(sessionListener.secrets());
     Registry first =
         MembershipRules.beginLineage(
                 old,
                 term.lineage(),
-                mapIsNewer ? own.map().members() : old.members(),
+                mapIsNewer ? published.map().members() : old.members(),
                 sessionListener.secrets(),
                 clock.currentMillis())
             .withMasterKey(membership.newestKey(old.masterKey()));
-    StoredRegistry next = encode(first, Math.max(own.revision(), stored.revision()) + 1);
+    StoredRegistry next = encode(first, Math.max(published.revision(), stored.revision()) + 1);
     term.catalog().execute(new CatalogCommand.SetRegistry(stored.revision(), next));
     return next;
   }
@@ -159,13 +160,13 @@ public final class NodeController
     Registry changed = rule.apply(registry);
     // Write even an unchanged registry if the last write's outcome is unknown: the new revision
     // stops that write from being executed later.
-    if (inDoubt || !changed.equals(registry)) {
+    if (lastWriteUncertain || !changed.equals(registry)) {
       CatalogCommand.SetRegistry command =
           new CatalogCommand.SetRegistry(revision, encode(changed, revision + 1));
-      inDoubt = true;
+      lastWriteUncertain = true;
       writeStarted.signal();
       callCatalog(() -> term.catalog().execute(command));
-      inDoubt = false;
+      lastWriteUncertain = false;
       publishIfChanged(command.next());
     }
     return registry;
@@ -194,7 +195,7 @@ public final class NodeController
 
   private synchronized void resolveUncertainWrite() {
     DutyRun.idleUntil(writeStarted);
-    if (inDoubt) {
+    if (lastWriteUncertain) {
       change(UnaryOperator.identity());
     }
   }
@@ -205,7 +206,7 @@ public final class NodeController
   }
 
   @Override
-  public boolean networkFault() {
+  public boolean suspectsNetworkFault() {
     return watch.networkFault();
   }
 
@@ -248,7 +249,7 @@ public final class NodeController
   @Override
   public List<Problem> problems() {
     Set<Problem> problems = new LinkedHashSet<>();
-    if (networkFault()) {
+    if (suspectsNetworkFault()) {
       problems.add(NodeProblems.NETWORK_FAULT);
     }
     for (NodeStatus node : nodes()) {
@@ -262,7 +263,7 @@ public final class NodeController
   }
 
   @Override
-  public String create(Set<Role> roles, int uses, Duration lifetime) {
+  public String createJoinToken(Set<Role> roles, int uses, Duration lifetime) {
     long now = clock.currentMillis();
     Bytes secret = Entropy.secret();
     TokenInfo info =
@@ -285,12 +286,12 @@ public final class NodeController
   }
 
   @Override
-  public List<TokenInfo> list() {
+  public List<TokenInfo> joinTokens() {
     return TokenRules.usable(change(UnaryOperator.identity()), clock.currentMillis());
   }
 
   @Override
-  public void revoke(String id) {
+  public void revokeJoinToken(String id) {
     change(old -> TokenRules.revoke(old, id));
     LOG.info("event=token-revoked id={}", id);
   }
@@ -332,7 +333,7 @@ public final class NodeController
   }
 
   @Override
-  public KeyFingerprint settledKey() {
+  public KeyFingerprint confirmedKeyInUse() {
     return change(UnaryOperator.identity()).masterKey();
   }
 

@@ -177,7 +177,7 @@ final class NodeTable {
   }
 
   /// The time since the last sign of life.
-  Duration age(NodeId node) {
+  Duration timeSinceContact(NodeId node) {
     return Duration.ofNanos(
         time
             - entry(node)
@@ -201,7 +201,7 @@ final class NodeTable {
 
   /// Whether more than half of these nodes were lost within a single `lost-after` period, and are
   /// still lost.
-  boolean vanishedTogether(List<NodeId> nodes) {
+  boolean majorityLostTogether(List<NodeId> nodes) {
     long[] losses =
         nodes.stream()
             .flatMap(node -> entry(node).stream())

@@ -73,9 +73,9 @@ final class NodeWatch implements Registration {
     /// stays set for the whole term, because requests may be in flight on that connection.
     volatile boolean leaderConnects;
 
-    void recordReady(Ready said) {
-      ready = said;
-      usage = said.usage();
+    void recordReady(Ready message) {
+      ready = message;
+      usage = message.usage();
     }
   }
 
@@ -139,7 +139,7 @@ final class NodeWatch implements Registration {
     Optional<Member> before = notice.map().member(member.id());
     Optional<Ready> session = sessionListener.session(member);
     if (reports.putIfAbsent(member.id(), new LastReport()) == null) {
-      session.ifPresent(heardFrom(member.id())::recordReady);
+      session.ifPresent(lastReportOf(member.id())::recordReady);
       boolean open =
           session.isPresent() && before.filter(old -> old.liveness() == Liveness.OPEN).isPresent();
       Liveness absent = member.generation() == 0 ? Liveness.JOINING : Liveness.SUSPECT;
@@ -152,18 +152,23 @@ final class NodeWatch implements Registration {
   @GuardedBy("this")
   private void rebuildMap(
       List<Member> members, long revision, long joinUntilMillis, int masterKey) {
-    List<Member> judged = new ArrayList<>();
+    List<Member> withLiveness = new ArrayList<>();
     for (Member member : members) {
-      judged.add(member.with(table.liveness(member.id())));
+      withLiveness.add(member.with(table.liveness(member.id())));
     }
     ClusterMap map =
         new ClusterMap(
-            notice.map().cluster(), term.lineage(), ++epoch, Optional.of(self), judged, masterKey);
+            notice.map().cluster(),
+            term.lineage(),
+            ++epoch,
+            Optional.of(self),
+            withLiveness,
+            masterKey);
     notice = new SignedMap.Notice(map, revision, joinUntilMillis);
   }
 
   /// Returns a node's record. For a node that was just removed, returns a throwaway record.
-  private LastReport heardFrom(NodeId node) {
+  private LastReport lastReportOf(NodeId node) {
     return Objects.requireNonNullElseGet(reports.get(node), LastReport::new);
   }
 
@@ -198,11 +203,11 @@ final class NodeWatch implements Registration {
       }
     }
     sessionListener.keepConnectedTo(
-        map.members().stream().filter(member -> heardFrom(member.id()).leaderConnects).toList());
+        map.members().stream().filter(member -> lastReportOf(member.id()).leaderConnects).toList());
   }
 
   private synchronized boolean isProbeDue(Member member, long mapEpoch) {
-    LastReport node = heardFrom(member.id());
+    LastReport node = lastReportOf(member.id());
     boolean urgent =
         member.liveness() != Liveness.LOST
             && (table.heartbeatIsOverdue(member.id()) || node.mapEpoch != mapEpoch);
@@ -212,7 +217,7 @@ final class NodeWatch implements Registration {
   }
 
   private void probe(Member member, MapVersion map) {
-    LastReport node = heardFrom(member.id());
+    LastReport node = lastReportOf(member.id());
     node.probedEpoch = map.epoch();
     node.probedNanos = clock.nanoTime();
     Probe.Report report;
@@ -252,14 +257,14 @@ final class NodeWatch implements Registration {
   }
 
   synchronized void opened(NodeId node, Ready ready) {
-    heardFrom(node).recordReady(ready);
-    heardFrom(node).localProblems = LocalProblems.NONE;
+    lastReportOf(node).recordReady(ready);
+    lastReportOf(node).localProblems = LocalProblems.NONE;
     table.recordResponse(node);
     table.onHeartbeat(node); // Don't count its first heartbeat as overdue.
   }
 
   synchronized void onHeartbeat(NodeId id, Heartbeat.Ping ping) {
-    LastReport node = heardFrom(id);
+    LastReport node = lastReportOf(id);
     node.activeRequests = ping.load().requests();
     node.mapEpoch = ping.load().mapEpoch();
     node.roundTrip = Duration.of(ping.roundTripMicros(), ChronoUnit.MICROS);
@@ -279,10 +284,10 @@ final class NodeWatch implements Registration {
   }
 
   private synchronized NodeStatus status(Member member, boolean isolated) {
-    LastReport node = heardFrom(member.id());
+    LastReport node = lastReportOf(member.id());
     NodeStatus.Contact contact =
         new NodeStatus.Contact(
-            table.age(member.id()),
+            table.timeSinceContact(member.id()),
             !table.respondsOnlyToProbes(member.id()),
             node.roundTrip,
             node.activeRequests,
@@ -303,7 +308,7 @@ final class NodeWatch implements Registration {
   /// Returns how far each live node's clock was ahead of this node's at its last response.
   Map<Member, Duration> clocksAhead() {
     Map<Member, Duration> clocks = new LinkedHashMap<>();
-    liveMembers().forEach(member -> clocks.put(member, heardFrom(member.id()).clockAhead));
+    liveMembers().forEach(member -> clocks.put(member, lastReportOf(member.id()).clockAhead));
     return clocks;
   }
 
@@ -312,14 +317,14 @@ final class NodeWatch implements Registration {
   }
 
   LocalProblems localProblems(NodeId node) {
-    return heardFrom(node).localProblems;
+    return lastReportOf(node).localProblems;
   }
 
   Partitions partitions() {
     List<NodeId> open = liveMembers().stream().map(Member::id).toList();
     Map<NodeId, Set<NodeId>> cuts = new HashMap<>();
     for (NodeId node : open) {
-      heardFrom(node).localProblems.unreachable().stream()
+      lastReportOf(node).localProblems.unreachable().stream()
           .filter(open::contains)
           .forEach(other -> cuts.computeIfAbsent(node, _ -> new HashSet<>()).add(other));
     }
@@ -332,7 +337,7 @@ final class NodeWatch implements Registration {
   /// Whether more than half of the storage nodes were lost at about the same time, which suggests a
   /// network or power failure.
   synchronized boolean networkFault() {
-    return table.vanishedTogether(
+    return table.majorityLostTogether(
         map().with(Role.STORAGE).stream()
             .filter(member ->
                 member.standing() != Standing.DRAINED && member.liveness() != Liveness.JOINING)

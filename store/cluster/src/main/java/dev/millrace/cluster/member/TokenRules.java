@@ -105,7 +105,7 @@ final class TokenRules {
     byte[] hash = JoinToken.hash(join.secret()).toArray();
     StoredToken token =
         find(registry, join.tokenId())
-            .filter(known -> MessageDigest.isEqual(known.secretHash().toArray(), hash))
+            .filter(stored -> MessageDigest.isEqual(stored.secretHash().toArray(), hash))
             .orElseThrow(() -> refusal("the cluster doesn't recognise it"));
     Optional<String> unusableReason = rejectionReason(token, nowMillis);
     if (unusableReason.isPresent()) {
@@ -125,7 +125,7 @@ final class TokenRules {
     return token;
   }
 
-  static Registry use(Registry registry, StoredToken token) {
+  static Registry consumeOneUse(Registry registry, StoredToken token) {
     TokenInfo info = token.info();
     return replace(
         registry,

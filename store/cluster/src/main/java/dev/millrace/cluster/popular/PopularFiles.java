@@ -186,17 +186,17 @@ public final class PopularFiles {
         .filter(order ->
             due
                 || (!failedNodes.contains(order.getKey())
-                    && !isComplete(order.getKey(), order.getValue())))
+                    && !hasCachedAll(order.getKey(), order.getValue())))
         .gather(
             Gatherers.mapConcurrent(
-                ORDERS_AT_A_TIME, order -> order(order.getKey(), order.getValue())))
+                ORDERS_AT_A_TIME, order -> sendOrder(order.getKey(), order.getValue())))
         .forEach(failed -> failed.ifPresent(failedNodes::add));
     if (placed.isEmpty() && assignedParts.isEmpty()) {
       DutyRun.idleUntil(becamePopular);
     }
   }
 
-  private boolean isComplete(NodeId node, List<Located> assignedParts) {
+  private boolean hasCachedAll(NodeId node, List<Located> assignedParts) {
     Set<Part> cachedOnNode = cachedParts.getOrDefault(node, Set.of());
     return assignedParts.stream().map(Located::part).allMatch(cachedOnNode::contains);
   }
@@ -248,7 +248,7 @@ public final class PopularFiles {
   /// its own.
   ///
   /// @return the node if the call failed, and otherwise empty
-  private Optional<NodeId> order(NodeId node, List<Located> parts) {
+  private Optional<NodeId> sendOrder(NodeId node, List<Located> parts) {
     try {
       List<Located> cachedOnNode = peers.call(node, PartCalls.CACHE, parts, ORDER_TIMEOUT);
       cachedParts.compute(

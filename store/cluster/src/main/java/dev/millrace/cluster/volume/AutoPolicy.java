@@ -17,7 +17,7 @@ public final class AutoPolicy {
   /// leader is running. Safe to repeat.
   ///
   /// @return the buckets that were changed, excluding system buckets
-  public static List<BucketName> adopt(Catalog catalog) {
+  public static List<BucketName> applyToSingleCopyBuckets(Catalog catalog) {
     List<BucketName> changed = new ArrayList<>();
     for (Bucket bucket : CatalogQuery.ListBuckets.all(catalog::query).toList()) {
       if (bucket.policy().equals(new StoragePolicy.Replicated(1))) {

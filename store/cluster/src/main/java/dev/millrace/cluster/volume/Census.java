@@ -73,7 +73,7 @@ final class Census {
       StorageHosts hosts = storage.hosts();
       List<VolumeStatus> routine = new ArrayList<>();
       for (VolumeStatus status : volumes) {
-        List<StorageHost> holders = hosts.holders(status.row());
+        List<StorageHost> holders = hosts.holders(status.volume());
         if (canCount(status, holders) && isDue(status, holders)) {
           // Revisit it later, in case it isn't counted now.
           worklist.defer(status.id());
@@ -87,7 +87,7 @@ final class Census {
       }
       // Start with the least recently counted, so that a busy volume doesn't take every turn.
       long now = clock.nanoTime();
-      routine.sort(Comparator.comparingLong(it -> it.count().orElseThrow().takenNanos() - now));
+      routine.sort(Comparator.comparingLong(it -> it.census().orElseThrow().takenNanos() - now));
       routine.forEach(this::countUnlessBackingOff);
     } finally {
       countLock.unlock();
@@ -102,15 +102,15 @@ final class Census {
   /// a count may find orphans, but isn't expected to find new losses.
   private static boolean isRoutine(VolumeStatus status, List<StorageHost> holders) {
     return status
-            .count()
-            .filter(it -> it.named() >= MANY_CHUNKS && it.epoch() == status.row().epoch())
+            .census()
+            .filter(it -> it.referenced() >= MANY_CHUNKS && it.epoch() == status.volume().epoch())
             .isPresent()
         && holders.stream()
             .allMatch(host ->
                 status
-                    .verified(host)
-                    .flatMap(
-                        copy -> host.holding(status.row()).filter(now -> lacksTheSame(copy, now)))
+                    .verifiedCopy(host)
+                    .flatMap(copy ->
+                        host.holding(status.volume()).filter(now -> lacksTheSame(copy, now)))
                     .isPresent());
   }
 
@@ -128,7 +128,7 @@ final class Census {
   private void countUnlessBackingOff(VolumeStatus status) {
     long startNanos = clock.nanoTime();
     if (startNanos - pauseEndNanos >= 0 && !Thread.currentThread().isInterrupted()) {
-      List<StorageHost> holders = storage.hosts().holders(status.row());
+      List<StorageHost> holders = storage.hosts().holders(status.volume());
       if (canCount(status, holders) && count(status, holders)) {
         pauseEndNanos = clock.nanoTime() + PAUSE_FACTOR * (clock.nanoTime() - startNanos);
       }
@@ -136,17 +136,17 @@ final class Census {
   }
 
   private boolean isDue(VolumeStatus status, List<StorageHost> holders) {
-    CensusResult count = status.count().orElse(null);
+    CensusResult count = status.census().orElse(null);
     return count == null
-        || count.epoch() != status.row().epoch()
+        || count.epoch() != status.volume().epoch()
         || count.fingerprint() != status.demand().fingerprint()
         || count.copies().size() != holders.size()
         || clock.nanoTime() - count.takenNanos() >= MAX_COUNT_AGE.toNanos()
         || !holders.stream()
             .allMatch(host ->
                 status
-                    .copy(host)
-                    .filter(copy -> unchanged(copy, host.holding(status.row())))
+                    .censusOfCopy(host)
+                    .filter(copy -> unchanged(copy, host.holding(status.volume())))
                     .isPresent());
   }
 
@@ -163,26 +163,27 @@ final class Census {
   /// Counts one volume, and returns whether that succeeded.
   private boolean count(VolumeStatus status, List<StorageHost> holders) {
     try {
-      ChunkSurvey survey = ChunkSurvey.take(status.row(), holders, catalog, storage);
+      ChunkSurvey survey = ChunkSurvey.take(status.volume(), holders, catalog, storage);
       CensusResult count =
-          survey.count(status.row(), holders, status.demand().fingerprint(), clock.nanoTime());
+          survey.toCensusResult(
+              status.volume(), holders, status.demand().fingerprint(), clock.nanoTime());
       volumeTable.recordCensus(status.id(), count);
       ChunkSet stored =
           holders.stream()
-              .flatMap(host -> host.holding(status.row()).stream())
+              .flatMap(host -> host.holding(status.volume()).stream())
               .map(Inventory.Holding::someDamaged)
-              .reduce(survey.atAny(status.row().members()), ChunkSet::plus);
-      onUnreferenced.accept(status.id(), stored.minus(survey.named()));
+              .reduce(survey.heldByAny(status.volume().members()), ChunkSet::plus);
+      onUnreferenced.accept(status.id(), stored.minus(survey.referenced()));
       count
           .copies()
           .forEach((node, copy) -> {
-            if (!copy.complete() && status.row().members().contains(node)) {
+            if (!copy.complete() && status.volume().members().contains(node)) {
               LOG.warn(
                   "event=copy-incomplete volume={} node={} lacking={} chunks={}",
                   status.id(),
                   node,
-                  copy.lacking(),
-                  count.named());
+                  copy.missingCount(),
+                  count.referenced());
             }
           });
       return true;

@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
 /// Determines which of a cluster's chunks are lost, based on the last `Census` of each volume,
 /// which compared the chunks on its nodes with the catalog. Thread-safe.
 ///
-/// @param endangered the volumes that may have lost chunks
+/// @param volumesAtRisk the volumes that may have lost chunks
 record CensusLostChunks(
-    VolumeTable volumeTable, StorageControl storage, VolumeView<Boolean> endangered)
+    VolumeTable volumeTable, StorageControl storage, VolumeView<Boolean> volumesAtRisk)
     implements LostChunks {
   CensusLostChunks(VolumeTable volumeTable, StorageControl storage) {
     this(volumeTable, storage, VolumeView.where(volumeTable, storage, VolumeStatus::isAtRisk));
@@ -21,11 +21,11 @@ record CensusLostChunks(
   @Override
   public boolean anyMayBeLost() {
     volumeTable.load();
-    return !endangered.get().isEmpty();
+    return !volumesAtRisk.get().isEmpty();
   }
 
   @Override
-  public Set<ChunkId> among(List<Extent> chunks) {
+  public Set<ChunkId> lostAmong(List<Extent> chunks) {
     volumeTable.load();
     StorageHosts hosts = storage.hosts();
     return chunks.stream()

@@ -14,7 +14,7 @@ import java.util.Optional;
 /// @param epoch the volume's epoch when it was counted
 /// @param fingerprint the [RedundancyDemand#fingerprint] from before the count, used to notice that
 ///   the file versions with chunks in the volume have changed
-/// @param named the number of chunks that file versions and jobs reference
+/// @param referenced the number of chunks that file versions and jobs reference
 /// @param unreadableCount the number of referenced chunks for which the responding nodes have no
 ///   good copy, or too few shards
 /// @param settled whether the volume's nodes accept no more writes to it, and it has no chunk that
@@ -23,7 +23,7 @@ record CensusResult(
     long epoch,
     long fingerprint,
     long takenNanos,
-    int named,
+    int referenced,
     int unreadableCount,
     boolean settled,
     Map<NodeId, Copy> copies) {
@@ -32,10 +32,11 @@ record CensusResult(
   /// @param revision the revision of the node's inventory (its report of the volumes that it holds)
   ///   before the census
   /// @param holding the volume's entry in that inventory
-  /// @param lacking the number of chunks that are missing or damaged
+  /// @param missingCount the number of chunks that are missing or damaged
   /// @param missing those chunks. It is empty if the node lacks all of them, so that an empty disk
   ///   costs no memory
-  record Copy(long revision, Optional<Inventory.Holding> holding, int lacking, ChunkSet missing) {
+  record Copy(
+      long revision, Optional<Inventory.Holding> holding, int missingCount, ChunkSet missing) {
     static Copy at(StorageHost host, Volume volume, ChunkSet named, ChunkSet held) {
       ChunkSet missing = named.minus(held);
       return new Copy(
@@ -46,7 +47,7 @@ record CensusResult(
     }
 
     boolean complete() {
-      return lacking == 0;
+      return missingCount == 0;
     }
 
     boolean has(long chunkNumber) {

@@ -28,7 +28,7 @@ public final class ChunkReplacementBarrier {
   }
 
   /// Whether chunks may be replaced, which requires all masters to be responding.
-  public boolean allowed() {
+  public boolean mayReplaceChunks() {
     return masters.get().stream().allMatch(MasterStatus::answers);
   }
 

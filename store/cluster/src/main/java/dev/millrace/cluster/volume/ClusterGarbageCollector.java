@@ -55,7 +55,7 @@ final class ClusterGarbageCollector {
   private final ChunkReaders readers;
   private final Clock clock;
   private final FirstSeenTimes garbageFirstSeen = new FirstSeenTimes(MAX_TRACKED_CHUNKS);
-  private final Set<ChunkId> kept = ConcurrentHashMap.newKeySet();
+  private final Set<ChunkId> protectedChunks = ConcurrentHashMap.newKeySet();
 
   ClusterGarbageCollector(
       Catalog catalog,
@@ -68,7 +68,8 @@ final class ClusterGarbageCollector {
         GarbageHold.wrap(
             readers,
             catalog,
-            () -> !storage.hosts().where(host -> host.ready() && host.roomBytes() == 0).isEmpty());
+            () ->
+                !storage.hosts().where(host -> host.ready() && host.usableBytes() == 0).isEmpty());
     this.catalog = catalog;
     this.volumeTable = volumeTable;
     this.storage = storage;
@@ -78,8 +79,8 @@ final class ClusterGarbageCollector {
 
   /// Protects these chunks from being freed until the returned registration is closed.
   Registration keep(List<ChunkId> chunks) {
-    kept.addAll(chunks);
-    return () -> chunks.forEach(kept::remove);
+    protectedChunks.addAll(chunks);
+    return () -> chunks.forEach(protectedChunks::remove);
   }
 
   void step() {
@@ -93,9 +94,9 @@ final class ClusterGarbageCollector {
               .filter(
                   chunk -> garbageFirstSeen.nanosSince(chunk, clock.nanoTime()) >= GRACE.toNanos())
               .toList();
-      Set<ChunkId> beingRead = readers.among(old);
+      Set<ChunkId> beingRead = readers.neededAmong(old);
       old.stream()
-          .filter(chunk -> !kept.contains(chunk) && !beingRead.contains(chunk))
+          .filter(chunk -> !protectedChunks.contains(chunk) && !beingRead.contains(chunk))
           .collect(Collectors.groupingBy(ChunkId::volume))
           .forEach(this::freeGarbage);
     } while (after.isPresent() && !Thread.currentThread().isInterrupted());
@@ -113,7 +114,7 @@ final class ClusterGarbageCollector {
   }
 
   private void freeOrphans(VolumeId volume, ChunkSet chunks) {
-    if (LongStepProtection.areRunning(catalog, clock)) {
+    if (LongStepProtection.hasLongRunningSteps(catalog, clock)) {
       return; // A later census finds the chunks again, if they are still orphans.
     }
     Set<ChunkId> condemned = catalog.execute(new CatalogCommand.CondemnChunks(chunks.ids(volume)));
@@ -126,20 +127,20 @@ final class ClusterGarbageCollector {
   ///
   /// @return false if it should be retried later
   private boolean free(VolumeId volume, Collection<ChunkId> chunks) {
-    Volume row = volumeTable.find(volume).map(VolumeStatus::row).orElse(null);
+    Volume row = volumeTable.find(volume).map(VolumeStatus::volume).orElse(null);
     if (row == null) {
       return true;
     }
     List<StorageHost> members =
         storage.hosts().members(row).stream()
-            .filter(host -> !host.lost() && !host.failing(row))
+            .filter(host -> !host.lostOrGone() && !host.hasReadOnlyCopy(row))
             .toList();
     if (volumeTable.isClaimed(volume) || !members.stream().allMatch(StorageHost::ready)) {
       return false;
     }
     try {
       members.forEach(
-          host -> storage.at(host.id()).free(row.storedAs(host.id()), ChunkSet.of(chunks)));
+          host -> storage.serviceOf(host.id()).free(row.storedAs(host.id()), ChunkSet.of(chunks)));
       return true;
     } catch (MillraceException e) {
       LOG.info("event=garbage-kept volume={} reason=\"{}\"", volume, e.getMessage());

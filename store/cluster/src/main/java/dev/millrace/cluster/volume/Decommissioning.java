@@ -49,7 +49,7 @@ final class Decommissioning {
     if (host.isEmpty()) {
       memberRegistry.setStanding(node, Standing.DRAINED);
     } else if (host.get().serving()) {
-      if (host.get().lost()) {
+      if (host.get().lostOrGone()) {
         refuseLastShards(host.get());
         refuseLastCopy(host.get());
       }
@@ -96,10 +96,10 @@ final class Decommissioning {
     RepairPlanner planner = repairs.planner(hosts);
     for (VolumeStatus status : volumesNeeding(node).toList()) {
       if (!planner.tryReserveWithout(status, node)) {
-        StoragePolicy policy = status.demanded(hosts);
+        StoragePolicy policy = status.demandedPolicy(hosts);
         return Optional.of(
             "the policy %s needs free space in %s of the other failure domains"
-                .formatted(policy, hosts.target(policy)));
+                .formatted(policy, hosts.targetCopies(policy)));
       }
     }
     return Optional.empty();
@@ -108,8 +108,8 @@ final class Decommissioning {
   /// Returns a node's volumes, excluding lost volumes that have no referenced chunks.
   private Stream<VolumeStatus> volumesNeeding(NodeId node) {
     return volumeTable
-        .of(node)
-        .filter(status -> status.row().state() != Volume.State.LOST || !status.unused());
+        .volumesOn(node)
+        .filter(status -> status.volume().state() != Volume.State.LOST || !status.isUnused());
   }
 
   void checkRemoval(NodeId node, boolean lost) {
@@ -144,7 +144,7 @@ final class Decommissioning {
     if (mayHoldLastCopy(host)) {
       storage
           .hosts()
-          .where(other -> !other.lost() && !other.id().equals(host.id()))
+          .where(other -> !other.lostOrGone() && !other.id().equals(host.id()))
           .forEach(other -> storage.requestInventory(other.id()));
       census.step();
       if (mayHoldLastCopy(host)) {
@@ -155,15 +155,15 @@ final class Decommissioning {
 
   private boolean mayHoldLastCopy(StorageHost host) {
     StorageHosts hosts = storage.hosts();
-    boolean counted = host.lost() && !ledger.read().counting();
+    boolean ledgerReflectsLoss = host.lostOrGone() && !ledger.read().counting();
     for (VolumeStatus status : volumesNeeding(host.id()).toList()) {
-      boolean elsewhere =
-          hosts.members(status.row()).stream()
+      boolean hasCompleteCopyElsewhere =
+          hosts.members(status.volume()).stream()
                   .filter(other ->
                       !other.id().equals(host.id()) && other.ready() && status.completeAt(other))
                   .count()
-              >= status.row().policy().needed();
-      if (!elsewhere && (!counted || status.demand().lost())) {
+              >= status.volume().policy().needed();
+      if (!hasCompleteCopyElsewhere && (!ledgerReflectsLoss || status.demand().lost())) {
         return true;
       }
     }
@@ -174,7 +174,7 @@ final class Decommissioning {
   /// that still has the shards they need.
   private void refuseLastShards(StorageHost host) {
     if (volumeTable.all().stream()
-        .anyMatch(status -> status.row().striped() && status.demand().lost())) {
+        .anyMatch(status -> status.volume().striped() && status.demand().lost())) {
       throw lastCopyError(host);
     }
   }
@@ -221,10 +221,10 @@ final class Decommissioning {
     return volumeTable.all().stream()
         .filter(status ->
             volumeTable.isClaimed(status.id())
-                || status.count().isEmpty()
+                || status.census().isEmpty()
                 || status.unreadableCount() > 0)
         .flatMap(status ->
-            (status.row().striped() ? hosts.parts(status.id()) : hosts.shards(status.id()))
+            (status.volume().striped() ? hosts.parts(status.id()) : hosts.shards(status.id()))
                 .stream())
         .anyMatch(part -> part.node().equals(host.id()));
   }
@@ -232,9 +232,9 @@ final class Decommissioning {
   /// Whether some member of the volume has every chunk that still exists, so that no copy on a
   /// former member is needed.
   private boolean membersHaveAllChunks(VolumeStatus status) {
-    return storage.hosts().members(status.row()).stream()
+    return storage.hosts().members(status.volume()).stream()
         .anyMatch(member ->
-            status.copy(member).isPresent()
+            status.censusOfCopy(member).isPresent()
                 && status.missingChunkCount(member) <= status.unreadableCount());
   }
 

@@ -56,7 +56,7 @@ final class Ledger {
   /// The operations that differ between a cluster and a standalone node.
   interface Scope {
     /// A number that changes whenever the catalog does.
-    long changes();
+    long catalogRevision();
 
     /// Returns the number of failure domains that have a voter that isn't lost.
     int masterDomains();
@@ -65,7 +65,7 @@ final class Ledger {
     Optional<VolumeStatus> volume(VolumeId id);
 
     /// Records the redundancy that a volume's versions require.
-    void demanded(VolumeId id, RedundancyDemand demand);
+    void recordDemand(VolumeId id, RedundancyDemand demand);
   }
 
   /// The ledger's figures at one moment.
@@ -94,14 +94,14 @@ final class Ledger {
   /// Everything that the figures depend on, apart from the versions themselves.
   ///
   /// @param silent the nodes that aren't lost but haven't reported an inventory
-  /// @param flawed the volumes that aren't known to have all their copies
+  /// @param deficitsByVolume the volumes that aren't known to have all their copies
   private record Basis(
       int domains,
       int masterDomains,
       List<NodeId> silent,
       List<NodeId> lost,
       Map<BucketName, StoragePolicy> policies,
-      Map<VolumeId, VolumeDeficit> flawed) {
+      Map<VolumeId, VolumeDeficit> deficitsByVolume) {
     /// Returns the parts of the basis in which a change triggers a count immediately, even in a
     /// large store.
     List<Object> urgentParts() {
@@ -111,16 +111,16 @@ final class Ledger {
           silent,
           lost,
           policies,
-          flawed.isEmpty(),
-          flawed.values().stream()
+          deficitsByVolume.isEmpty(),
+          deficitsByVolume.values().stream()
               .filter(VolumeDeficit::endangered)
               .map(VolumeDeficit::volume)
               .toList());
     }
 
-    boolean known() {
+    boolean allStatesKnown() {
       return silent.isEmpty()
-          && flawed.values().stream()
+          && deficitsByVolume.values().stream()
               .allMatch(deficit -> !deficit.gaps().containsValue(Optional.empty()));
     }
   }
@@ -132,7 +132,7 @@ final class Ledger {
       VolumeId volume, Map<NodeId, Optional<Gap>> gaps, boolean settled, boolean endangered) {}
 
   /// The chunks that a copy lacks. The components are as in [CensusResult.Copy].
-  private record Gap(int lacking, ChunkSet missing) {
+  private record Gap(int missingCount, ChunkSet missing) {
     static final Gap NONE = new Gap(0, ChunkSet.EMPTY);
   }
 
@@ -156,7 +156,7 @@ final class Ledger {
     /// version count.
     boolean isLargeAndHealthy() {
       return hasManyVersions()
-          && basis.flawed().isEmpty()
+          && basis.deficitsByVolume().isEmpty()
           && !figures.unknown()
           && figures.lost() + figures.belowTarget() + figures.unconverted() == 0;
     }
@@ -218,8 +218,8 @@ final class Ledger {
   private boolean isStale(LastCount known, Basis basis) {
     // Also recount if the last count met copies in an unknown state and all states are known now. A
     // state may have been unknown only briefly, in the middle of that count.
-    return known.index() != scope.changes()
-        || (known.figures().unknown() && basis.known())
+    return known.index() != scope.catalogRevision()
+        || (known.figures().unknown() && basis.allStatesKnown())
         || !known.basis().equals(basis);
   }
 
@@ -285,11 +285,11 @@ final class Ledger {
 
   private LastCount count() {
     long startNanos = clock.nanoTime();
-    long index = scope.changes();
+    long index = scope.catalogRevision();
     volumeTable.reload();
-    Map<VolumeId, VolumeDeficit> flawed = deficits.get();
+    Map<VolumeId, VolumeDeficit> deficitsByVolume = deficits.get();
     StorageHosts hosts = storage.hosts();
-    Basis basis = basis(flawed, hosts);
+    Basis basis = basis(deficitsByVolume, hosts);
     List<VolumeStatus> before = volumeTable.all();
     RedundancyCount tally = new RedundancyCount(hosts, basis.masterDomains(), scope::volume);
     Optional<ObjectRef> after = Optional.empty();
@@ -309,7 +309,7 @@ final class Ledger {
     } while (after.isPresent());
     Set<StoragePolicy> inUse = Set.copyOf(basis.policies().values());
     if (basis.policies().equals(policies())) {
-      before.forEach(status -> scope.demanded(status.id(), tally.demand(status, inUse)));
+      before.forEach(status -> scope.recordDemand(status.id(), tally.demand(status, inUse)));
     }
     long now = clock.nanoTime();
     return new LastCount(
@@ -323,23 +323,24 @@ final class Ledger {
 
   private static Optional<VolumeDeficit> deficit(VolumeStatus status, StorageHosts hosts) {
     List<StorageHost> present =
-        hosts.members(status.row()).stream().filter(host -> !host.lost()).toList();
+        hosts.members(status.volume()).stream().filter(host -> !host.lostOrGone()).toList();
     Map<NodeId, Optional<Gap>> gaps = new HashMap<>();
     present.forEach(host ->
         gaps.put(
-            host.id(), status.verified(host).map(copy -> new Gap(copy.lacking(), copy.missing()))));
-    StoragePolicy policy = status.demanded(hosts);
+            host.id(),
+            status.verifiedCopy(host).map(copy -> new Gap(copy.missingCount(), copy.missing()))));
+    StoragePolicy policy = status.demandedPolicy(hosts);
     boolean changing =
-        !policy.equals(status.row().policy()) || status.conversion(hosts).isPresent();
+        !policy.equals(status.volume().policy()) || status.conversionTarget(hosts).isPresent();
     if (!changing
-        && hosts.copies(policy, present) >= hosts.target(policy)
+        && hosts.copies(policy, present) >= hosts.targetCopies(policy)
         && gaps.values().stream().allMatch(Optional.of(Gap.NONE)::equals)) {
       return Optional.empty();
     }
     boolean settled =
         status
-            .count()
-            .filter(count -> count.settled() && count.epoch() == status.row().epoch())
+            .census()
+            .filter(count -> count.settled() && count.epoch() == status.volume().epoch())
             .isPresent();
     return Optional.of(
         new VolumeDeficit(status.id(), gaps, changing && settled, status.isAtRisk(hosts)));
@@ -349,20 +350,20 @@ final class Ledger {
     return basis(deficits.get(), storage.hosts());
   }
 
-  private Basis basis(Map<VolumeId, VolumeDeficit> flawed, StorageHosts hosts) {
+  private Basis basis(Map<VolumeId, VolumeDeficit> deficitsByVolume, StorageHosts hosts) {
     return new Basis(
         hosts.domains(),
         scope.masterDomains(),
-        StorageHosts.ids(hosts.where(host -> !host.lost() && host.inventory().isEmpty())),
-        StorageHosts.ids(hosts.where(StorageHost::lost)),
+        StorageHosts.ids(hosts.where(host -> !host.lostOrGone() && host.inventory().isEmpty())),
+        StorageHosts.ids(hosts.where(StorageHost::lostOrGone)),
         policies(),
-        flawed);
+        deficitsByVolume);
   }
 
   /// Returns each bucket's policy. The result is cached until the catalog changes.
   private Map<BucketName, StoragePolicy> policies() {
     Policies known = policies;
-    long index = scope.changes();
+    long index = scope.catalogRevision();
     if (known == null || known.index() != index) {
       known =
           new Policies(

@@ -87,13 +87,14 @@ public final class MachineLedger {
         VolumeView.where(
             volumeTable,
             storage,
-            (status, hosts) -> hosts.members(status.row()).stream().noneMatch(status::completeAt));
+            (status, hosts) ->
+                hosts.members(status.volume()).stream().noneMatch(status::completeAt));
     this.ledger = new Ledger(catalog, volumeTable, storage, new MachineScope(), clock);
   }
 
   private final class MachineScope implements Ledger.Scope {
     @Override
-    public long changes() {
+    public long catalogRevision() {
       return catalogRevision.getAsLong();
     }
 
@@ -106,14 +107,14 @@ public final class MachineLedger {
     /// telling this ledger.
     @Override
     public Optional<VolumeStatus> volume(VolumeId id) {
-      if (volumeTable.find(id).flatMap(VolumeStatus::count).isEmpty()) {
+      if (volumeTable.find(id).flatMap(VolumeStatus::census).isEmpty()) {
         takeCensus();
       }
       return volumeTable.find(id);
     }
 
     @Override
-    public void demanded(VolumeId id, RedundancyDemand demand) {
+    public void recordDemand(VolumeId id, RedundancyDemand demand) {
       // Nothing is repaired or converted here.
     }
   }
@@ -158,7 +159,8 @@ public final class MachineLedger {
   public LedgerReport report(boolean recountFirst) {
     Ledger.Reading reading =
         tryLockForCount(recountFirst) ? countAndUnlock() : ledger.lastReading();
-    List<Problem> problems = new ArrayList<>(StorageProblems.ofMachine(reading, storage.hosts()));
+    List<Problem> problems =
+        new ArrayList<>(StorageProblems.ofStandaloneNode(reading, storage.hosts()));
     problems.add(ONE_COPY);
     return new LedgerReport(
         reading.redundancy(new Redundancy.Repairing(0, 0, 0, Duration.ZERO)), problems);

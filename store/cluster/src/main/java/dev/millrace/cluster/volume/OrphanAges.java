@@ -39,19 +39,19 @@ final class OrphanAges {
   /// How often the ages are saved. A leader change loses at most this much of an age.
   private static final Duration SAVE_INTERVAL = Duration.ofHours(1);
 
-  /// Together with [#MAX_MARKS], this keeps a note under 256 KiB. The ages of volumes that don't
-  /// fit are kept only in memory until older orphans are gone.
+  /// Together with [#MAX_FINGERPRINTS], this keeps a note under 256 KiB. The ages of volumes that
+  /// don't fit are kept only in memory until older orphans are gone.
   private static final int MAX_VOLUMES = 1_000;
 
-  private static final int MAX_MARKS = 64 * ChunkSet.BUCKETS;
+  private static final int MAX_FINGERPRINTS = 64 * ChunkSet.BUCKETS;
 
   /// The chunks of a volume that have been unreferenced in every census since `sinceNanos`.
   private record UnreferencedChunks(ChunkSet chunks, long sinceNanos) {}
 
   /// A volume's orphans, as saved by an earlier leader.
   ///
-  /// @param marks hashes that identify the chunks (see `ChunkSet.bucketFingerprints`)
-  private record Inherited(Set<Long> marks, long sinceNanos) {}
+  /// @param fingerprints hashes that identify the chunks (see `ChunkSet.bucketFingerprints`)
+  private record Inherited(Set<Long> fingerprints, long sinceNanos) {}
 
   private final LeadershipTerm term;
   private final Clock clock;
@@ -129,7 +129,7 @@ final class OrphanAges {
     if (seen == null) {
       return false;
     }
-    ChunkSet old = seen.chunks().unchangedSince(earlier.marks());
+    ChunkSet old = seen.chunks().unchangedSince(earlier.fingerprints());
     return !old.isEmpty()
         && unreferencedChunks.replace(
             volume, seen, new UnreferencedChunks(old, earlier.sinceNanos()));
@@ -145,15 +145,15 @@ final class OrphanAges {
             .limit(MAX_VOLUMES)
             .toList();
     List<OrphanNote.Entry> entries = new ArrayList<>();
-    int marksLeft = MAX_MARKS;
+    int marksLeft = MAX_FINGERPRINTS;
     for (Map.Entry<VolumeId, UnreferencedChunks> entry : waiting) {
-      Set<Long> marks = entry.getValue().chunks().bucketFingerprints();
-      marksLeft -= marks.size();
+      Set<Long> fingerprints = entry.getValue().chunks().bucketFingerprints();
+      marksLeft -= fingerprints.size();
       if (marksLeft < 0) {
         break;
       }
       Duration age = Duration.ofNanos(Math.max(0, now - entry.getValue().sinceNanos()));
-      entries.add(new OrphanNote.Entry(entry.getKey(), age, marks));
+      entries.add(new OrphanNote.Entry(entry.getKey(), age, fingerprints));
     }
     return entries;
   }
@@ -162,7 +162,7 @@ final class OrphanAges {
   /// chunk ids are never reused.
   private void write(List<OrphanNote.Entry> entries) {
     if (!entries.isEmpty()) {
-      String note = new OrphanNote(term.lineage(), entries).text();
+      String note = new OrphanNote(term.lineage(), entries).encode();
       epoch++;
       term.catalog()
           .execute(

@@ -44,7 +44,7 @@ final class RedundancyCount {
 
   /// The result of a count. A version that is at risk also counts as below its target.
   ///
-  /// @param inlineShort the number of inline versions that are below their target
+  /// @param inlineBelowTarget the number of inline versions that are below their target
   /// @param unconverted the number of versions that are replicated but should be erasure-coded, or
   ///   vice versa
   /// @param unknown whether any copy was assumed to be good without being verified
@@ -56,7 +56,7 @@ final class RedundancyCount {
       long lost,
       long atRisk,
       long belowTarget,
-      long inlineShort,
+      long inlineBelowTarget,
       long unconverted,
       boolean unknown,
       List<String> losses,
@@ -71,7 +71,7 @@ final class RedundancyCount {
   private final Map<Grade, Long> counts = new EnumMap<>(Grade.class);
   private final List<String> losses = new ArrayList<>();
   private final Map<KeyFingerprint, String> masterKeys = new HashMap<>();
-  private long inlineShort;
+  private long inlineBelowTarget;
   private long unconverted;
   private boolean unknown;
 
@@ -83,7 +83,7 @@ final class RedundancyCount {
     this.hosts = hosts;
     this.masterDomains = masterDomains;
     this.lookUp = lookUp;
-    this.unknown = !hosts.where(host -> !host.lost() && host.inventory().isEmpty()).isEmpty();
+    this.unknown = !hosts.where(host -> !host.lostOrGone() && host.inventory().isEmpty()).isEmpty();
   }
 
   /// The information accumulated about one volume during the count.
@@ -101,7 +101,7 @@ final class RedundancyCount {
     /// holds the policies of the system buckets.
     private final Set<StoragePolicy> userPolicies = new HashSet<>();
 
-    private final Set<StoragePolicy> own = new HashSet<>();
+    private final Set<StoragePolicy> systemPolicies = new HashSet<>();
 
     /// The policy under which the volume is currently stored.
     private final StoragePolicy layout;
@@ -110,26 +110,26 @@ final class RedundancyCount {
 
     VolumeTally(VolumeId volume) {
       volumeFacts = lookUp.apply(volume);
-      layout = volumeFacts.map(status -> status.row().policy()).orElse(StoragePolicy.AUTO);
+      layout = volumeFacts.map(status -> status.volume().policy()).orElse(StoragePolicy.AUTO);
       volumeFacts.ifPresent(status ->
-          hosts.members(status.row()).stream()
-              .filter(host -> !host.lost())
+          hosts.members(status.volume()).stream()
+              .filter(host -> !host.lostOrGone())
               .forEach(host -> {
                 members.add(host);
-                unknown |= status.verified(host).isEmpty();
+                unknown |= status.verifiedCopy(host).isEmpty();
                 status
-                    .copy(host)
+                    .censusOfCopy(host)
                     .filter(copy -> !copy.complete())
                     .ifPresent(copy -> incomplete.put(host.id(), copy));
               }));
     }
 
-    Grade add(long local, StoragePolicy policy) {
-      fingerprint += ChunkSet.hash(local);
-      Grade whole = grades.computeIfAbsent(policy, _ -> grade(policy, members));
+    Grade add(long chunkNumber, StoragePolicy policy) {
+      fingerprint += ChunkSet.hash(chunkNumber);
+      Grade gradeIfOnAllMembers = grades.computeIfAbsent(policy, _ -> grade(policy, members));
       return incomplete.isEmpty()
-          ? whole
-          : grade(policy, members.stream().filter(host -> has(host, local)).toList());
+          ? gradeIfOnAllMembers
+          : grade(policy, members.stream().filter(host -> has(host, chunkNumber)).toList());
     }
 
     private Grade grade(StoragePolicy policy, List<StorageHost> holders) {
@@ -145,9 +145,9 @@ final class RedundancyCount {
       return volumeFacts.filter(status -> status.isReadable(chunk, holders)).isPresent();
     }
 
-    private boolean has(StorageHost host, long local) {
+    private boolean has(StorageHost host, long chunkNumber) {
       CensusResult.Copy copy = incomplete.get(host.id());
-      return copy == null || copy.has(local);
+      return copy == null || copy.has(chunkNumber);
     }
   }
 
@@ -166,16 +166,16 @@ final class RedundancyCount {
         if (grade == Grade.LOST && tally.isReadable(extent)) {
           grade = Grade.AT_RISK;
         }
-        (inSystemBucket ? tally.own : tally.userPolicies).add(policy);
+        (inSystemBucket ? tally.systemPolicies : tally.userPolicies).add(policy);
         converted &= !StoragePolicy.needsConversion(tally.layout, policy);
         worst = grade.compareTo(worst) > 0 ? grade : worst;
       }
     } else if (reported
         && masterDomains
             < Math.min(
-                copiesLike(policy).target(hosts.domains()),
+                equivalentReplication(policy).target(hosts.domains()),
                 Math.min(ENOUGH_MASTERS, hosts.domains()))) {
-      inlineShort++;
+      inlineBelowTarget++;
       worst = masterDomains > 1 ? Grade.BELOW_TARGET : Grade.AT_RISK;
     }
     if (reported) {
@@ -200,7 +200,7 @@ final class RedundancyCount {
   }
 
   /// Returns the replication policy that survives as many failures as the given policy.
-  private static StoragePolicy copiesLike(StoragePolicy policy) {
+  private static StoragePolicy equivalentReplication(StoragePolicy policy) {
     return policy instanceof StoragePolicy.Erasure erasure
         ? new StoragePolicy.Replicated(erasure.parity() + 1)
         : policy;
@@ -214,7 +214,7 @@ final class RedundancyCount {
       return Grade.LOST;
     }
     int spare = StorageHosts.domains(holders) - layout.needed();
-    if (spare >= hosts.target(policy) - policy.needed()) {
+    if (spare >= hosts.targetCopies(policy) - policy.needed()) {
       return Grade.COMPLETE;
     }
     return spare <= 0 ? Grade.AT_RISK : Grade.BELOW_TARGET;
@@ -225,7 +225,7 @@ final class RedundancyCount {
       return Grade.LOST;
     }
     int domains = StorageHosts.domains(holders);
-    int target = hosts.target(policy);
+    int target = hosts.targetCopies(policy);
     if (hosts.copies(policy, holders) == target && domains >= Math.min(target, hosts.domains())) {
       return Grade.COMPLETE;
     }
@@ -239,7 +239,7 @@ final class RedundancyCount {
         counts.getOrDefault(Grade.LOST, 0L),
         atRisk,
         atRisk + counts.getOrDefault(Grade.BELOW_TARGET, 0L),
-        inlineShort,
+        inlineBelowTarget,
         unconverted,
         unknown,
         List.copyOf(losses),
@@ -253,14 +253,14 @@ final class RedundancyCount {
   /// @param inUse the policies of all buckets
   RedundancyDemand demand(VolumeStatus before, Set<StoragePolicy> inUse) {
     OptionalLong settled =
-        before.count().stream()
+        before.census().stream()
             .filter(CensusResult::settled)
             .mapToLong(CensusResult::epoch)
             .findAny();
     VolumeTally tally = tallies.get(before.id());
     if (tally == null) {
       return new RedundancyDemand(
-          inUse.contains(before.row().policy()) ? Set.of() : Set.of(StoragePolicy.AUTO),
+          inUse.contains(before.volume().policy()) ? Set.of() : Set.of(StoragePolicy.AUTO),
           Set.of(),
           0,
           settled,
@@ -280,7 +280,8 @@ final class RedundancyCount {
     StoragePolicy layout = tally.layout;
     if (isErasureCoded(layout)
         && tally.userPolicies.contains(layout)
-        && tally.own.stream().allMatch(it -> toleratedFailures(it) <= toleratedFailures(layout))) {
+        && tally.systemPolicies.stream()
+            .allMatch(it -> toleratedFailures(it) <= toleratedFailures(layout))) {
       return Set.of(layout);
     }
     Set<StoragePolicy> all = new HashSet<>(tally.grades.keySet());
@@ -290,11 +291,11 @@ final class RedundancyCount {
         && all.stream().allMatch(it -> toleratedFailures(it) <= parity)) {
       return Set.copyOf(stripes);
     }
-    stripes.forEach(policy -> all.add(copiesLike(policy)));
+    stripes.forEach(policy -> all.add(equivalentReplication(policy)));
     return all;
   }
 
   private int toleratedFailures(StoragePolicy policy) {
-    return hosts.target(policy) - policy.needed();
+    return hosts.targetCopies(policy) - policy.needed();
   }
 }

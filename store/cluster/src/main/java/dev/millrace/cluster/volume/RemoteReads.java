@@ -31,7 +31,7 @@ record RemoteReads(MemberRegistry memberRegistry, Peers peers, IntSupplier forma
   private static final Logger LOG = LoggerFactory.getLogger(RemoteReads.class);
 
   @Override
-  public Set<ChunkId> among(List<ChunkId> chunks) {
+  public Set<ChunkId> neededAmong(List<ChunkId> chunks) {
     Set<ChunkId> read = new HashSet<>();
     if (chunks.isEmpty() || format.getAsInt() < FeatureFormat.INDEXES) {
       return read;

@@ -104,7 +104,8 @@ final class Repair {
                   volume, move.policy(), StorageHosts.ids(move.members()), state, row.epoch() + 1));
       volumeTable.recordCensus(
           volume,
-          after.count(next, involved, move.status().demand().fingerprint(), clock.nanoTime()));
+          after.toCensusResult(
+              next, involved, move.status().demand().fingerprint(), clock.nanoTime()));
       deleteSurplusCopies(next, after);
       logEnd();
     } finally {
@@ -122,7 +123,7 @@ final class Repair {
   }
 
   private Volume closeVolume() {
-    Volume row = move.status().row();
+    Volume row = move.status().volume();
     Volume.State state = row.state() == Volume.State.OPEN ? Volume.State.CLOSED : row.state();
     return volumeTable.advance(row.next(state, row.members()), storage.hosts());
   }
@@ -132,17 +133,18 @@ final class Repair {
     // either, and the repair may need it as a source.
     Failures.tolerating(
         Set.of(ErrorCode.READ_ONLY, ErrorCode.DISK_FULL),
-        () -> storage.at(part.node()).seal(part.stored(), epoch));
+        () -> storage.serviceOf(part.node()).seal(part.stored(), epoch));
   }
 
   /// Copies the missing chunks to the members, and returns the survey that verifies the result.
   private ChunkSurvey copy(Volume row, List<StorageHost> involved) {
     ChunkSurvey before = ChunkSurvey.take(row, involved, catalog, storage);
-    ChunkSet wanted = before.wanted(row);
+    ChunkSet wanted = before.requiredOnMembers(row);
     List<StorageHost> toFill =
         move.members().stream()
             .filter(host ->
-                move.receivers().contains(host) || (host.takesWrites() && !host.failing(volume)))
+                move.receivers().contains(host)
+                    || (host.takesWrites() && !host.hasReadOnlyCopy(volume)))
             .toList();
     // A new member verifies all its chunks by reading them. At least one member must do so before
     // any copy is deleted.
@@ -153,24 +155,26 @@ final class Repair {
     }
     for (StorageHost host : move.members()) {
       if (verifying.contains(host) || toFill.contains(host)) {
-        ChunkSet requiredChunks = toFill.contains(host) ? wanted : before.at(host.id());
+        ChunkSet requiredChunks = toFill.contains(host) ? wanted : before.heldBy(host.id());
         fill(
             host.id(),
             row,
-            verifying.contains(host) ? requiredChunks : requiredChunks.minus(before.at(host.id())),
+            verifying.contains(host)
+                ? requiredChunks
+                : requiredChunks.minus(before.heldBy(host.id())),
             before);
       }
     }
     ChunkSurvey after = ChunkSurvey.take(row, involved, catalog, storage);
     require(
-        after.named().minus(after.anywhere()).size() <= move.status().unreadableCount(),
+        after.referenced().minus(after.heldAnywhere()).size() <= move.status().unreadableCount(),
         "more chunks are damaged than was known");
     for (StorageHost host : move.dropped().isEmpty() ? toFill : move.members()) {
       ChunkSet requiredChunks =
-          (toFill.contains(host) ? wanted.plus(after.named()) : after.named())
-              .intersection(after.anywhere());
+          (toFill.contains(host) ? wanted.plus(after.referenced()) : after.referenced())
+              .intersection(after.heldAnywhere());
       require(
-          !host.ready() || requiredChunks.minus(after.at(host.id())).isEmpty(),
+          !host.ready() || requiredChunks.minus(after.heldBy(host.id())).isEmpty(),
           "node " + host.id().brief() + " still lacks chunks");
     }
     return after;
@@ -187,14 +191,14 @@ final class Repair {
     sources.remove(member);
     sources.add(member);
     for (NodeId source : sources) {
-      ChunkSet offered = left.intersection(survey.at(source));
+      ChunkSet offered = left.intersection(survey.heldBy(source));
       left = left.minus(offered).plus(pull(member, row, offered, source));
     }
-    storage.at(member).seal(volume, row.epoch());
+    storage.serviceOf(member).seal(volume, row.epoch());
     // A disk with intermittent faults may list a chunk that it has just failed to read.
     if (!left.isEmpty() && !move.dropped().isEmpty()) {
       require(
-          left.intersection(storage.at(member).census(volume, chunks)).isEmpty(),
+          left.intersection(storage.serviceOf(member).census(volume, chunks)).isEmpty(),
           "node " + member.brief() + " can't read all its chunks");
     }
   }
@@ -214,14 +218,14 @@ final class Repair {
       Waits.pause(
           "repair", throttle.reserve(clock.nanoTime(), source, member, asked.size() * chunkBytes));
       long pulledFromNanos = clock.nanoTime();
-      ChunkSet failed = storage.at(member).pull(volume, row.epoch(), asked, source);
+      ChunkSet failed = storage.serviceOf(member).pull(volume, row.epoch(), asked, source);
       throttle.yieldToUsers(pulledFromNanos, clock.nanoTime(), source, member);
       copiedBytes.addAndGet((asked.size() - failed.size()) * chunkBytes);
       missing = missing.plus(batch.minus(asked)).plus(failed);
       if (!failed.isEmpty()) {
         // Check what the source still has. If it has lost its disk, the other batches would wait
         // for nothing.
-        available = storage.at(source).census(volume, chunks);
+        available = storage.serviceOf(source).census(volume, chunks);
       }
     }
     return missing;
@@ -232,18 +236,18 @@ final class Repair {
     for (StorageHost host : move.dropped()) {
       // Fence again: a disk that was too full to record the first fence may have accepted writes
       // since the survey.
-      storage.at(host.id()).seal(volume, row.epoch());
+      storage.serviceOf(host.id()).seal(volume, row.epoch());
       onlyOnDropped =
-          onlyOnDropped.plus(storage.at(host.id()).census(volume, survey.at(host.id())));
+          onlyOnDropped.plus(storage.serviceOf(host.id()).census(volume, survey.heldBy(host.id())));
     }
-    onlyOnDropped = onlyOnDropped.minus(survey.atAny(row.members()));
+    onlyOnDropped = onlyOnDropped.minus(survey.heldByAny(row.members()));
     for (ChunkSet part : onlyOnDropped.parts(Limits.PAGE_ENTRIES)) {
       int condemned = catalog.execute(new CatalogCommand.CondemnChunks(part.ids(volume))).size();
       require(
           condemned == part.size(),
           "a copy that is to be deleted has chunks that the members lack");
     }
-    move.dropped().forEach(host -> storage.at(host.id()).drop(volume, row.epoch()));
+    move.dropped().forEach(host -> storage.serviceOf(host.id()).drop(volume, row.epoch()));
   }
 
   private void require(boolean condition, String failureReason) {

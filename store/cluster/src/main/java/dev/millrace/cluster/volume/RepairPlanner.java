@@ -48,7 +48,7 @@ final class RepairPlanner {
   record Plan(List<VolumeMove> start, List<VolumeMove> waiting) {}
 
   private final StorageHosts hosts;
-  private final StripePlanner stripes;
+  private final StripePlanner stripePlanner;
   private final Map<NodeId, Long> reservedBytes = new HashMap<>();
   private final Map<NodeId, Integer> sending = new HashMap<>();
   private final Map<NodeId, Integer> receiving = new HashMap<>();
@@ -56,7 +56,7 @@ final class RepairPlanner {
   /// @param active the moves in progress
   RepairPlanner(StorageHosts hosts, Collection<VolumeMove> active) {
     this.hosts = hosts;
-    this.stripes = new StripePlanner(hosts, this::roomBytes);
+    this.stripePlanner = new StripePlanner(hosts, this::unreservedBytes);
     active.forEach(this::reserve);
   }
 
@@ -70,7 +70,7 @@ final class RepairPlanner {
     List<VolumeMove> needed =
         volumes.stream()
             .flatMap(status -> move(status).stream())
-            .sorted(Comparator.comparingInt(VolumeMove::safety))
+            .sorted(Comparator.comparingInt(VolumeMove::failuresUntilLoss))
             .toList();
     for (VolumeMove urgent : needed) {
       // Plan it again, because the earlier moves have reserved space and nodes.
@@ -79,7 +79,7 @@ final class RepairPlanner {
       move.ifPresentOrElse(start::add, () -> waiting.add(urgent));
     }
     if (needed.isEmpty() && sending.isEmpty()) {
-      balance(volumes).ifPresent(start::add);
+      planRebalance(volumes).ifPresent(start::add);
     }
     return new Plan(start, waiting);
   }
@@ -99,7 +99,7 @@ final class RepairPlanner {
       receiving.merge(receiver.id(), 1, Integer::sum);
       if (move.stripes().isPresent()) {
         reservedBytes.merge(
-            receiver.id(), stripes.partBytes(move.stripes().get().next()), Long::sum);
+            receiver.id(), stripePlanner.partBytes(move.stripes().get().next()), Long::sum);
       } else {
         reserveSpace(receiver, move.volume());
       }
@@ -115,58 +115,60 @@ final class RepairPlanner {
         0, hosts.bytes(volume) - host.holding(volume).map(Inventory.Holding::bytes).orElse(0L));
   }
 
-  private boolean hasRoom(StorageHost host, VolumeId volume) {
-    return roomBytes(host) > missingBytes(host, volume);
+  private boolean hasSpaceFor(StorageHost host, VolumeId volume) {
+    return unreservedBytes(host) > missingBytes(host, volume);
   }
 
-  private long roomBytes(StorageHost host) {
-    return host.roomBytes() - reservedBytes.getOrDefault(host.id(), 0L);
+  private long unreservedBytes(StorageHost host) {
+    return host.usableBytes() - reservedBytes.getOrDefault(host.id(), 0L);
   }
 
   /// Whether a volume could still have all its copies if `node` were removed, either as it is or
   /// after being copied elsewhere. Reserves the space for that copy, so that later calls take it
   /// into account.
   boolean tryReserveWithout(VolumeStatus status, NodeId node) {
-    if (status.row().striped()) {
-      Optional<StorageHost> successor = stripes.successor(status.row(), node);
-      successor.ifPresent(
-          host -> reservedBytes.merge(host.id(), stripes.partBytes(status.row()), Long::sum));
+    if (status.volume().striped()) {
+      Optional<StorageHost> successor = stripePlanner.successor(status.volume(), node);
+      successor.ifPresent(host ->
+          reservedBytes.merge(host.id(), stripePlanner.partBytes(status.volume()), Long::sum));
       return successor.isPresent();
     }
-    StoragePolicy policy = status.demanded(hosts);
+    StoragePolicy policy = status.demandedPolicy(hosts);
     List<StorageHost> others = idealMembers(status, policy, host -> !host.id().equals(node));
     others.forEach(host -> reserveSpace(host, status.id()));
-    return others.size() >= Math.min(hosts.target(policy), hosts.members(status.row()).size());
+    return others.size()
+        >= Math.min(hosts.targetCopies(policy), hosts.members(status.volume()).size());
   }
 
   /// Returns the move that a volume needs, or empty if it needs none or too little is known to
   /// decide.
   private Optional<VolumeMove> move(VolumeStatus status) {
-    if (status.row().striped()) {
-      return isShortDueToPartition(status, hosts.members(status.row()))
+    if (status.volume().striped()) {
+      return isShortDueToPartition(status, hosts.members(status.volume()))
           ? Optional.empty()
-          : stripes.move(status);
+          : stripePlanner.move(status);
     }
-    return planReplicatedMove(status).or(() -> stripes.move(status));
+    return planReplicatedMove(status).or(() -> stripePlanner.move(status));
   }
 
   private Optional<VolumeMove> planReplicatedMove(VolumeStatus status) {
-    List<StorageHost> members = hosts.members(status.row());
+    List<StorageHost> members = hosts.members(status.volume());
     List<StorageHost> sources = sources(status);
     if (sources.isEmpty()
         || isShortDueToPartition(status, members)
         || !members.stream()
-            .allMatch(host -> host.lost() || (host.ready() && status.copy(host).isPresent()))) {
+            .allMatch(host ->
+                host.lostOrGone() || (host.ready() && status.censusOfCopy(host).isPresent()))) {
       return Optional.empty();
     }
-    StoragePolicy policy = status.policy(hosts);
+    StoragePolicy policy = status.policyToApply(hosts);
     List<StorageHost> next = new ArrayList<>(idealMembers(status, policy, _ -> true));
     boolean enoughReliableCopies =
-        next.size() == hosts.target(policy)
+        next.size() == hosts.targetCopies(policy)
             && next.stream().allMatch(host -> isReliable(status, host));
     for (StorageHost member : bestFirst(status, members)) {
       boolean needed =
-          next.size() < hosts.target(policy)
+          next.size() < hosts.targetCopies(policy)
               || mayHaveLastCopy(status, member)
               || (!enoughReliableCopies && member.ready());
       if (needed && !next.contains(member)) {
@@ -178,15 +180,15 @@ final class RepairPlanner {
             .filter(host ->
                 enoughReliableCopies
                     && !next.contains(host)
-                    && !host.failing(status.id())
+                    && !host.hasReadOnlyCopy(status.id())
                     && !mayHaveLastCopy(status, host))
             .toList();
     VolumeMove move = move(status, policy, next, dropped);
     boolean changes =
         !move.receivers().isEmpty()
             || !dropped.isEmpty()
-            || next.size() != status.row().members().size()
-            || !policy.equals(status.row().policy());
+            || next.size() != status.volume().members().size()
+            || !policy.equals(status.volume().policy());
     return changes && next.stream().anyMatch(StorageHost::ready)
         ? Optional.of(move)
         : Optional.empty();
@@ -197,8 +199,8 @@ final class RepairPlanner {
   /// another volume.
   private boolean isShortDueToPartition(VolumeStatus status, List<StorageHost> members) {
     return hosts.partitions().any()
-        && status.row().state() == Volume.State.OPEN
-        && members.size() < hosts.target(status.policy(hosts))
+        && status.volume().state() == Volume.State.OPEN
+        && members.size() < hosts.targetCopies(status.policyToApply(hosts))
         && members.stream().allMatch(StorageHost::takesWrites);
   }
 
@@ -210,7 +212,7 @@ final class RepairPlanner {
     List<StorageHost> receivers =
         members.stream()
             .filter(host ->
-                !status.row().members().contains(host.id())
+                !status.volume().members().contains(host.id())
                     || (status.missingChunkCount(host) > status.unreadableCount()
                         && canStay(status, host)))
             .toList();
@@ -227,8 +229,8 @@ final class RepairPlanner {
   }
 
   private List<StorageHost> sources(VolumeStatus status) {
-    return hosts.holders(status.row()).stream()
-        .filter(host -> host.ready() && status.copy(host).isPresent())
+    return hosts.holders(status.volume()).stream()
+        .filter(host -> host.ready() && status.censusOfCopy(host).isPresent())
         .sorted(
             Comparator.comparingInt(status::missingChunkCount)
                 .thenComparing(host -> hosts.partitions().affects(host.id()))
@@ -240,22 +242,22 @@ final class RepairPlanner {
   private List<StorageHost> idealMembers(
       VolumeStatus status, StoragePolicy policy, Predicate<StorageHost> allowed) {
     List<StorageHost> staying =
-        bestFirst(status, hosts.members(status.row())).stream()
+        bestFirst(status, hosts.members(status.volume())).stream()
             .filter(allowed)
             .filter(host -> canStay(status, host))
             .toList();
-    if (StorageHosts.domains(staying) >= hosts.target(policy)) {
-      return hosts.spread(policy, staying);
+    if (StorageHosts.domains(staying) >= hosts.targetCopies(policy)) {
+      return hosts.spreadOverDomains(policy, staying);
     }
     // Seed with the volume's id, so that successive plans make the same choice.
     Stream<StorageHost> others =
-        hosts.byRoom(new SplittableRandom(status.id().value())).stream()
+        hosts.shuffledByFreeSpace(new SplittableRandom(status.id().value())).stream()
             .filter(allowed)
-            .filter(host -> !host.failing(status.id()) && hasRoom(host, status.id()))
+            .filter(host -> !host.hasReadOnlyCopy(status.id()) && hasSpaceFor(host, status.id()))
             .sorted(
                 Comparator.comparing((StorageHost host) -> host.holding(status.id()).isEmpty())
                     .thenComparing(this::isBusy));
-    return hosts.spread(policy, Stream.concat(staying.stream(), others).toList());
+    return hosts.spreadOverDomains(policy, Stream.concat(staying.stream(), others).toList());
   }
 
   private static List<StorageHost> bestFirst(VolumeStatus status, List<StorageHost> members) {
@@ -268,27 +270,28 @@ final class RepairPlanner {
   private boolean canStay(VolumeStatus status, StorageHost member) {
     return member.serving()
         && member.presence() != StorageHost.Presence.GONE
-        && !member.failing(status.id())
+        && !member.hasReadOnlyCopy(status.id())
         && (status.missingChunkCount(member) <= status.unreadableCount()
-            || hasRoom(member, status.id()));
+            || hasSpaceFor(member, status.id()));
   }
 
   /// Whether this node's copy is trustworthy enough for another copy to be deleted. A new member
   /// counts, because it is verified when it is filled.
   private static boolean isReliable(VolumeStatus status, StorageHost host) {
     return host.ready()
-        && (!status.row().members().contains(host.id()) || status.verified(host).isPresent());
+        && (!status.volume().members().contains(host.id())
+            || status.verifiedCopy(host).isPresent());
   }
 
   /// Whether a node may hold the only remaining copy of a chunk, even a damaged copy.
   private static boolean mayHaveLastCopy(VolumeStatus status, StorageHost host) {
     return status.unreadableCount() > 0
-        && (host.lost()
+        && (host.lostOrGone()
             || host.holding(status.id()).filter(held -> held.damaged() > 0).isPresent());
   }
 
   /// Plans a move of one sealed volume from the fullest node to a much emptier node.
-  private Optional<VolumeMove> balance(List<VolumeStatus> volumes) {
+  private Optional<VolumeMove> planRebalance(List<VolumeStatus> volumes) {
     List<StorageHost> byFill =
         hosts.where(host -> host.ready() && host.serving()).stream()
             .sorted(Comparator.comparingDouble(host -> host.usedFraction(0)))
@@ -296,28 +299,32 @@ final class RepairPlanner {
     return byFill.stream()
         .filter(to -> byFill.getLast().usedFraction(0) - to.usedFraction(0) > IMBALANCE)
         .flatMap(to ->
-            volumes.stream().flatMap(status -> balance(status, byFill.getLast(), to).stream()))
+            volumes.stream()
+                .flatMap(status -> planRebalance(status, byFill.getLast(), to).stream()))
         .findFirst();
   }
 
-  private Optional<VolumeMove> balance(VolumeStatus status, StorageHost from, StorageHost to) {
-    Volume row = status.row();
-    if (row.striped()) {
-      return stripes.balance(status, from, to);
+  private Optional<VolumeMove> planRebalance(
+      VolumeStatus status, StorageHost from, StorageHost to) {
+    Volume volumeRecord = status.volume();
+    if (volumeRecord.striped()) {
+      return stripePlanner.balance(status, from, to);
     }
-    List<StorageHost> members = hosts.members(row);
+    List<StorageHost> members = hosts.members(volumeRecord);
     List<StorageHost> next = members.stream().map(host -> host.equals(from) ? to : host).toList();
-    long bytes = hosts.bytes(row.id());
+    long bytes = hosts.bytes(volumeRecord.id());
     boolean useful =
-        row.state() == Volume.State.SEALED
+        volumeRecord.state() == Volume.State.SEALED
             && members.contains(from)
             && !members.contains(to)
             && members.stream()
                 .allMatch(host -> isReliable(status, host) && status.completeAt(host))
             && StorageHosts.domains(next) >= StorageHosts.domains(members)
-            && !to.failing(row.id())
-            && hasRoom(to, row.id())
+            && !to.hasReadOnlyCopy(volumeRecord.id())
+            && hasSpaceFor(to, volumeRecord.id())
             && to.usedFraction(bytes) < from.usedFraction(-bytes);
-    return useful ? Optional.of(move(status, row.policy(), next, List.of(from))) : Optional.empty();
+    return useful
+        ? Optional.of(move(status, volumeRecord.policy(), next, List.of(from)))
+        : Optional.empty();
   }
 }

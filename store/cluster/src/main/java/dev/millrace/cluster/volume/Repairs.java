@@ -92,9 +92,9 @@ final class Repairs {
 
   void step(Executor threads) {
     volumeTable.load();
-    if (networkFault != memberRegistry.networkFault()) {
+    if (networkFault != memberRegistry.suspectsNetworkFault()) {
       networkFault = !networkFault;
-      volumeTable.touchAll();
+      volumeTable.markAllChanged();
     }
     // Read the hosts after the volumes, so that the snapshot includes the inventories that any
     // finished work has refreshed.
@@ -102,18 +102,18 @@ final class Repairs {
     StorageHosts hosts = storage.hosts();
     List<VolumeStatus> plannable = new ArrayList<>();
     for (VolumeStatus status : idle) {
-      Volume.State state = VolumeLifecycle.state(status, hosts);
+      Volume.State state = VolumeLifecycle.targetState(status, hosts);
       // A member that can't be fenced must not keep the volume from being repaired.
       boolean fence =
           !retries.containsKey(status.id())
-              && !VolumeLifecycle.unfenced(status.row(), hosts).isEmpty();
-      if (state == status.row().state() && !fence) {
+              && !VolumeLifecycle.unfencedMembers(status.volume(), hosts).isEmpty();
+      if (state == status.volume().state() && !fence) {
         plannable.add(status);
       } else if (closings.tryAcquire()) {
         start(
             threads,
-            status.row(),
-            () -> closeAndFence(status.row(), state, hosts),
+            status.volume(),
+            () -> closeAndFence(status.volume(), state, hosts),
             closings::release);
       } else {
         worklist.defer(status.id());
@@ -125,7 +125,7 @@ final class Repairs {
     for (VolumeMove move : plan.start()) {
       Repair repair = new Repair(move, catalog, volumeTable, storage, throttle, clock);
       active.put(move.volume(), repair);
-      start(threads, move.status().row(), repair::run, () -> active.remove(move.volume()));
+      start(threads, move.status().volume(), repair::run, () -> active.remove(move.volume()));
     }
     plannable.stream()
         .map(VolumeStatus::id)
@@ -155,7 +155,7 @@ final class Repairs {
   }
 
   private void enqueue(VolumeMove move) {
-    Waiting entry = new Waiting(move.safety(), move.volume(), move.bytes());
+    Waiting entry = new Waiting(move.failuresUntilLoss(), move.volume(), move.bytes());
     waiting.put(entry.volume(), entry);
     byUrgency.add(entry);
     waitingBytes += entry.bytes();
@@ -172,10 +172,11 @@ final class Repairs {
 
   /// Moves a volume to a state that accepts no writes, and fences its members.
   private void closeAndFence(Volume before, Volume.State state, StorageHosts hosts) {
-    boolean same = state == before.state() && hosts.epoch(before.id()) <= before.epoch();
-    Volume row = same ? before : volumeTable.advance(before.next(state, before.members()), hosts);
-    for (StorageHost member : VolumeLifecycle.unfenced(row, hosts)) {
-      storage.at(member.id()).seal(row.storedAs(member.id()), row.epoch());
+    boolean same = state == before.state() && hosts.highestEpoch(before.id()) <= before.epoch();
+    Volume volumeRecord =
+        same ? before : volumeTable.advance(before.next(state, before.members()), hosts);
+    for (StorageHost member : VolumeLifecycle.unfencedMembers(volumeRecord, hosts)) {
+      storage.serviceOf(member.id()).seal(volumeRecord.storedAs(member.id()), volumeRecord.epoch());
     }
   }
 
@@ -183,20 +184,20 @@ final class Repairs {
   /// planned.
   ///
   /// @param atEnd runs whether or not the work does
-  private void start(Executor threads, Volume row, Runnable work, Runnable atEnd) {
-    if (!volumeTable.isCurrent(row) || !volumeTable.claim(row.id())) {
+  private void start(Executor threads, Volume volumeRecord, Runnable work, Runnable atEnd) {
+    if (!volumeTable.isCurrent(volumeRecord) || !volumeTable.claim(volumeRecord.id())) {
       atEnd.run();
       return;
     }
     threads.execute(() -> {
       try {
         work.run();
-        retries.remove(row.id());
+        retries.remove(volumeRecord.id());
       } catch (MillraceException e) {
-        failed(row.id(), String.valueOf(e.getMessage()));
+        failed(volumeRecord.id(), String.valueOf(e.getMessage()));
       } finally {
         atEnd.run();
-        volumeTable.release(row.id());
+        volumeTable.release(volumeRecord.id());
       }
     });
   }

@@ -35,10 +35,10 @@ final class RestoredVolumes implements VolumeRestorer {
       // Refresh the inventories, because filling the previous volume has used space.
       storage
           .hosts()
-          .where(host -> !host.lost())
+          .where(host -> !host.lostOrGone())
           .forEach(host -> storage.requestInventory(host.id()));
       StorageHosts hosts = storage.hosts();
-      Volume before = volumeTable.find(volume).orElseThrow().row();
+      Volume before = volumeTable.find(volume).orElseThrow().volume();
       Volume open =
           volumeTable.advance(
               before.next(Volume.State.CLOSED, members(before, bytes, hosts)), hosts);
@@ -46,7 +46,7 @@ final class RestoredVolumes implements VolumeRestorer {
       writer.accept(open);
       Volume sealed = volumeTable.change(open.next(Volume.State.SEALED, open.members()));
       for (NodeId member : sealed.members()) {
-        storage.at(member).seal(sealed.storedAs(member), sealed.epoch());
+        storage.serviceOf(member).seal(sealed.storedAs(member), sealed.epoch());
         storage.requestInventory(member);
       }
     } finally {
@@ -56,14 +56,15 @@ final class RestoredVolumes implements VolumeRestorer {
 
   /// Chooses the members. Those of an earlier attempt are kept if possible, because they already
   /// have some of the chunks.
-  private static List<NodeId> members(Volume row, long bytes, StorageHosts hosts) {
-    VolumeRequirement requirement = VolumeRequirement.of(row.policy(), Set.of(), hosts);
+  private static List<NodeId> members(Volume volumeRecord, long bytes, StorageHosts hosts) {
+    VolumeRequirement requirement = VolumeRequirement.of(volumeRecord.policy(), Set.of(), hosts);
     List<StorageHost> hostsWithSpace =
         hosts.where(host ->
-            host.roomBytes() + host.holding(row).map(Inventory.Holding::bytes).orElse(0L)
-                > bytes / row.policy().needed());
-    return requirement.isMetBy(row) && StorageHosts.ids(hostsWithSpace).containsAll(row.members())
-        ? row.members()
-        : StorageHosts.ids(requirement.place(hostsWithSpace, new SecureRandom()));
+            host.usableBytes() + host.holding(volumeRecord).map(Inventory.Holding::bytes).orElse(0L)
+                > bytes / volumeRecord.policy().needed());
+    return requirement.isMetBy(volumeRecord)
+            && StorageHosts.ids(hostsWithSpace).containsAll(volumeRecord.members())
+        ? volumeRecord.members()
+        : StorageHosts.ids(requirement.chooseMembers(hostsWithSpace, new SecureRandom()));
   }
 }

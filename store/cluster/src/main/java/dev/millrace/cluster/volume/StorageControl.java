@@ -52,7 +52,7 @@ final class StorageControl {
   private final AtomicLong requestCounter = new AtomicLong();
 
   @GuardedBy("this")
-  private final Map<NodeId, Long> responded = new HashMap<>();
+  private final Map<NodeId, Long> latestAnsweredRequest = new HashMap<>();
 
   @GuardedBy("this")
   private final StorageHostTable table;
@@ -83,7 +83,7 @@ final class StorageControl {
             .filter(member -> member.has(Role.STORAGE))
             .filter(member ->
                 member.liveness() != Liveness.JOINING
-                    || volumeTable.of(member.id()).findAny().isPresent())
+                    || volumeTable.volumesOn(member.id()).findAny().isPresent())
             .toList();
     StorageHosts hosts = table.step(clock.nanoTime(), storing).with(partitions.get());
     List<Object> now =
@@ -91,7 +91,7 @@ final class StorageControl {
             hosts.partitions(), hosts.where(_ -> true).stream().map(StorageHost::summary).toList());
     if (!now.equals(lastSummary)) {
       lastSummary = now;
-      volumeTable.touchAll();
+      volumeTable.markAllChanged();
     }
     return hosts;
   }
@@ -101,7 +101,7 @@ final class StorageControl {
     var _ = hosts();
   }
 
-  VolumeService at(NodeId node) {
+  VolumeService serviceOf(NodeId node) {
     return services.apply(node);
   }
 
@@ -126,7 +126,7 @@ final class StorageControl {
   void requestInventory(NodeId node) {
     long requestNumber = requestCounter.incrementAndGet();
     try {
-      Inventory inventory = at(node).inventory();
+      Inventory inventory = serviceOf(node).inventory();
       dueNanos.put(
           node,
           clock.nanoTime()
@@ -145,13 +145,13 @@ final class StorageControl {
   /// Records an inventory, unless the response to a later request has already arrived.
   private synchronized void recordInventory(
       NodeId node, long requestNumber, Optional<Inventory> inventory) {
-    if (responded.merge(node, requestNumber, Math::max) == requestNumber) {
+    if (latestAnsweredRequest.merge(node, requestNumber, Math::max) == requestNumber) {
       Optional<Inventory> before = table.recordInventory(clock.nanoTime(), node, inventory);
       if (before.isPresent() && inventory.isPresent()) {
         touchDifferent(before.get(), inventory.get());
         touchDifferent(inventory.get(), before.get());
       } else if (before.isPresent() || inventory.isPresent()) {
-        volumeTable.touchAll();
+        volumeTable.markAllChanged();
       }
     }
   }
@@ -160,7 +160,7 @@ final class StorageControl {
     one.volumes()
         .forEach((stored, holding) -> {
           if (!holding.equals(other.volumes().get(stored))) {
-            volumeTable.touch(Shard.owner(stored));
+            volumeTable.markChanged(Shard.owner(stored));
           }
         });
   }
@@ -173,13 +173,13 @@ final class StorageControl {
   void open(VolumePart part, long epoch) {
     NodeId node = part.node();
     try {
-      at(node).open(part.stored(), epoch);
+      serviceOf(node).open(part.stored(), epoch);
       recordSuccess(node);
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.TIMEOUT) {
-        timedOut(node);
+        recordTimeout(node);
       } else if (e.code() != ErrorCode.INTERRUPTED && e.code() != ErrorCode.STALE_EPOCH) {
-        failed(node);
+        recordFailure(node);
       }
       throw e;
     }
@@ -189,11 +189,11 @@ final class StorageControl {
     table.recordSuccess(clock.nanoTime(), node);
   }
 
-  private synchronized void timedOut(NodeId node) {
-    table.timedOut(clock.nanoTime(), node);
+  private synchronized void recordTimeout(NodeId node) {
+    table.recordTimeout(clock.nanoTime(), node);
   }
 
-  synchronized void failed(NodeId node) {
-    table.failed(clock.nanoTime(), node);
+  synchronized void recordFailure(NodeId node) {
+    table.recordFailure(clock.nanoTime(), node);
   }
 }

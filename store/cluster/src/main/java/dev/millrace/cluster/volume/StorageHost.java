@@ -43,7 +43,7 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
         member,
         presence,
         inventory.map(Inventory::revision),
-        roomBytes() > 0,
+        usableBytes() > 0,
         absentDisks().size());
   }
 
@@ -55,7 +55,7 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
     return presence == Presence.READY;
   }
 
-  boolean lost() {
+  boolean lostOrGone() {
     return presence == Presence.LOST || presence == Presence.GONE;
   }
 
@@ -64,25 +64,25 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
   }
 
   Optional<Inventory.Holding> holding(VolumeId volume) {
-    return inventory.map(known -> known.volumes().get(volume));
+    return inventory.map(reported -> reported.volumes().get(volume));
   }
 
   /// Whether the node's copy of a volume has become read-only after a disk error.
-  boolean failing(VolumeId volume) {
+  boolean hasReadOnlyCopy(VolumeId volume) {
     return holding(volume).filter(held -> !held.writable()).isPresent();
   }
 
   /// Returns what the node holds of a volume. That is a full copy if the volume is replicated. If
   /// it is erasure-coded, it is the shards that the volume's member list assigns to this node, so a
   /// node that isn't a member holds nothing.
-  Optional<Inventory.Holding> holding(Volume row) {
-    return row.striped() && !row.members().contains(id())
+  Optional<Inventory.Holding> holding(Volume volume) {
+    return volume.striped() && !volume.members().contains(id())
         ? Optional.empty()
-        : holding(row.storedAs(id()));
+        : holding(volume.storedAs(id()));
   }
 
-  boolean failing(Volume row) {
-    return holding(row).filter(held -> !held.writable()).isPresent();
+  boolean hasReadOnlyCopy(Volume volume) {
+    return holding(volume).filter(held -> !held.writable()).isPresent();
   }
 
   /// The disks that have space for another volume.
@@ -90,7 +90,7 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
     return disks().stream()
         .filter(disk ->
             disk.writable()
-                && disk.freeBytes() - disk.headRoomBytes() >= VolumePlacement.MIN_ROOM_BYTES)
+                && disk.freeBytes() - disk.headRoomBytes() >= VolumePlacement.MIN_FREE_BYTES)
         .toList();
   }
 
@@ -102,7 +102,7 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
     return inventory.map(Inventory::disks).orElse(List.of());
   }
 
-  long roomBytes() {
+  long usableBytes() {
     return disksWithSpace().stream()
         .mapToLong(disk -> disk.freeBytes() - disk.headRoomBytes())
         .sum();
@@ -111,19 +111,19 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
   /// Returns the fraction of the node's disk space that would be in use if `moreBytes` were added.
   double usedFraction(long moreBytes) {
     return 1
-        - (double) (roomBytes() - moreBytes)
+        - (double) (usableBytes() - moreBytes)
             / Math.max(1, disks().stream().mapToLong(DiskInfo::capacityBytes).sum());
   }
 
   boolean takesWrites() {
-    return ready() && serving() && roomBytes() > 0;
+    return ready() && serving() && usableBytes() > 0;
   }
 
   /// Whether the node accepts writes, or may do so shortly.
   boolean mayTakeWrites() {
     return (ready() || presence == Presence.DOUBTFUL)
         && serving()
-        && (inventory.isEmpty() || roomBytes() > 0);
+        && (inventory.isEmpty() || usableBytes() > 0);
   }
 
   /// Explains why the node accepts no writes, as in `node 8c11 is lost`.

@@ -46,12 +46,12 @@ final class StorageHostTable {
   }
 
   private final Duration repairAfter;
-  private final UnaryOperator<Duration> stretch;
+  private final UnaryOperator<Duration> scaleForLoad;
   private final Map<NodeId, Row> rows = new HashMap<>();
 
-  /// @param stretch lengthens a wait if the machine is overloaded
-  StorageHostTable(Duration repairAfter, UnaryOperator<Duration> stretch) {
-    this.stretch = stretch;
+  /// @param scaleForLoad lengthens a wait if the machine is overloaded
+  StorageHostTable(Duration repairAfter, UnaryOperator<Duration> scaleForLoad) {
+    this.scaleForLoad = scaleForLoad;
     this.repairAfter = repairAfter;
   }
 
@@ -88,7 +88,7 @@ final class StorageHostTable {
       return Presence.READY;
     }
     boolean brief =
-        now - row.readyNanos < stretch.apply(WRITER_WAIT).toNanos()
+        now - row.readyNanos < scaleForLoad.apply(WRITER_WAIT).toNanos()
             && backOff(row).compareTo(WRITER_WAIT) < 0;
     return brief ? Presence.DOUBTFUL : Presence.AWAY;
   }
@@ -107,7 +107,7 @@ final class StorageHostTable {
     row(now, node).failures = 0;
   }
 
-  void failed(long now, NodeId node) {
+  void recordFailure(long now, NodeId node) {
     Row row = row(now, node);
     row.backOffEndNanos = now + backOff(row).toNanos();
     row.failures++;
@@ -115,10 +115,10 @@ final class StorageHostTable {
 
   /// Records that a request to a node has timed out. The node becomes AWAY immediately, because
   /// writers have already waited for it, and each further attempt would cost them as long.
-  void timedOut(long now, NodeId node) {
+  void recordTimeout(long now, NodeId node) {
     Row row = row(now, node);
     row.failures = Math.max(row.failures, MAX_DOUBLINGS - 1);
-    failed(now, node);
+    recordFailure(now, node);
   }
 
   private static Duration backOff(Row row) {

@@ -69,7 +69,7 @@ final class StorageHosts {
     return new StorageHosts(
         hosts.values().stream()
             .map(host ->
-                away.test(host.id()) && !host.lost()
+                away.test(host.id()) && !host.lostOrGone()
                     ? new StorageHost(host.member(), StorageHost.Presence.AWAY, host.inventory())
                     : host)
             .toList(),
@@ -168,7 +168,7 @@ final class StorageHosts {
   }
 
   /// The highest epoch that any node has seen of a volume.
-  long epoch(VolumeId volume) {
+  long highestEpoch(VolumeId volume) {
     return parts(volume).stream()
         .flatMap(part -> holding(part).stream())
         .mapToLong(held -> held.epoch().number())
@@ -180,7 +180,7 @@ final class StorageHosts {
     return highest(volume, Inventory.Holding::bytes);
   }
 
-  int target(StoragePolicy policy) {
+  int targetCopies(StoragePolicy policy) {
     return policy.target(domains);
   }
 
@@ -189,7 +189,7 @@ final class StorageHosts {
   /// domains, and never in a stripe.
   ///
   /// @param preferred the candidates, best first
-  List<StorageHost> spread(StoragePolicy policy, List<StorageHost> preferred) {
+  List<StorageHost> spreadOverDomains(StoragePolicy policy, List<StorageHost> preferred) {
     Set<String> taken = new HashSet<>();
     Map<NodeId, StorageHost> chosen = new LinkedHashMap<>();
     for (StorageHost host : preferred) {
@@ -197,21 +197,21 @@ final class StorageHosts {
         chosen.put(host.id(), host);
       }
     }
-    if (target(policy) > domains && !(policy instanceof StoragePolicy.Erasure)) {
+    if (targetCopies(policy) > domains && !(policy instanceof StoragePolicy.Erasure)) {
       preferred.forEach(host -> chosen.putIfAbsent(host.id(), host));
     }
-    return chosen.values().stream().limit(target(policy)).toList();
+    return chosen.values().stream().limit(targetCopies(policy)).toList();
   }
 
   /// Returns how many of the copies that a policy requires these nodes can provide.
   int copies(StoragePolicy policy, List<StorageHost> nodes) {
-    return spread(policy, nodes).size();
+    return spreadOverDomains(policy, nodes).size();
   }
 
   /// Returns the nodes that accept writes, in a random order weighted by free space.
-  List<StorageHost> byRoom(RandomGenerator random) {
+  List<StorageHost> shuffledByFreeSpace(RandomGenerator random) {
     return VolumePlacement.shuffleByFreeSpace(
-        where(StorageHost::takesWrites), StorageHost::roomBytes, random);
+        where(StorageHost::takesWrites), StorageHost::usableBytes, random);
   }
 
   /// Explains why a policy can't currently have all its copies.

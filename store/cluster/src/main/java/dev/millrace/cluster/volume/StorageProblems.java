@@ -29,13 +29,13 @@ final class StorageProblems {
   ///
   /// @param masters the voters, including any that are lost
   /// @param repairing whether any repair is in progress
-  static List<Problem> of(
+  static List<Problem> ofCluster(
       Ledger.Reading reading, StorageHosts hosts, List<Member> masters, boolean repairing) {
     RedundancyCount.Result figures = reading.figures();
     List<Problem> problems = new ArrayList<>();
     problems.addAll(missingKeys(reading));
     lostVersions(reading, hosts).ifPresent(problems::add);
-    long chunkedBelowTarget = figures.belowTarget() - figures.inlineShort();
+    long chunkedBelowTarget = figures.belowTarget() - figures.inlineBelowTarget();
     // A node that is down or unreachable is already reported as a problem, and explains the missing
     // copies.
     boolean explained =
@@ -48,16 +48,16 @@ final class StorageProblems {
               "copies of "
                   + versions(chunkedBelowTarget)
                   + " are missing, and no repair is running",
-              hosts.where(StorageHost::lost).isEmpty()
+              hosts.where(StorageHost::lostOrGone).isEmpty()
                   ? "if this persists, free up space, add a node on another machine, or lower the bucket's policy with 'millrace policy'"
                   : "start the lost nodes; otherwise their copies are rebuilt after the cluster.repair-after delay, if other machines have the space",
               false));
     }
-    if (figures.inlineShort() > 0 && !hasEnoughMasters(hosts, masters)) {
+    if (figures.inlineBelowTarget() > 0 && !hasEnoughMasters(hosts, masters)) {
       problems.add(
           new Problem(
               "the catalog has too few copies, and it holds the contents of small files (%s)"
-                  .formatted(versions(figures.inlineShort())),
+                  .formatted(versions(figures.inlineBelowTarget())),
               adviceToAddMasters(hosts, masters),
               false));
     }
@@ -72,7 +72,7 @@ final class StorageProblems {
   }
 
   /// Returns the storage problems of a standalone node.
-  static List<Problem> ofMachine(Ledger.Reading reading, StorageHosts hosts) {
+  static List<Problem> ofStandaloneNode(Ledger.Reading reading, StorageHosts hosts) {
     List<Problem> problems = new ArrayList<>();
     problems.addAll(missingKeys(reading));
     lostVersions(reading, hosts).ifPresent(problems::add);
@@ -135,7 +135,7 @@ final class StorageProblems {
     if (hosts.anyDiskAbsent()) {
       return "mount the absent disks first: these versions may be intact on them, so keep them";
     }
-    if (!hosts.where(StorageHost::lost).isEmpty()) {
+    if (!hosts.where(StorageHost::lostOrGone).isEmpty()) {
       return "start the lost nodes with their disks first: these versions may be intact there, so keep them. If a node is permanently lost, abandon its copies with 'millrace remove NODE --force'";
     }
     if (reading.counting()) {
@@ -230,7 +230,7 @@ final class StorageProblems {
   /// `auto` storage policy lowers its target number of copies when nodes are removed, so no copy
   /// appears to be missing.
   private static Optional<Problem> fewDomains(StorageHosts hosts) {
-    int copies = hosts.target(StoragePolicy.AUTO);
+    int copies = hosts.targetCopies(StoragePolicy.AUTO);
     if (copies == StoragePolicy.AUTO.members()) {
       return Optional.empty();
     }
@@ -287,7 +287,7 @@ final class StorageProblems {
               "check the disk mentioned in its log, then restart the node",
               false));
     }
-    return host.serving() && host.roomBytes() == 0 && host.absentDisks().isEmpty()
+    return host.serving() && host.usableBytes() == 0 && host.absentDisks().isEmpty()
         ? Optional.of(
             new Problem(node + " is full", "free up space, add a disk or add a node", false))
         : Optional.empty();

@@ -16,7 +16,7 @@ record StripeMove(
     Volume next, List<VolumePart> filled, List<VolumePart> sources, List<VolumePart> dropped) {
   /// Returns the parts of `next` that must be complete before a surplus `part` can be deleted:
   /// those that store the same data, or all parts if none does.
-  static List<VolumePart> replacing(Volume next, VolumePart part) {
+  static List<VolumePart> replacementsFor(Volume next, VolumePart part) {
     List<VolumePart> members = VolumePart.of(next);
     List<VolumePart> alike =
         members.stream().filter(member -> member.stored().equals(part.stored())).toList();

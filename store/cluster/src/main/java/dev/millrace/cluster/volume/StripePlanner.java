@@ -38,21 +38,21 @@ import java.util.stream.Stream;
 /// shards.
 final class StripePlanner {
   private final StorageHosts hosts;
-  private final ToLongFunction<StorageHost> roomBytes;
+  private final ToLongFunction<StorageHost> availableBytes;
 
-  /// @param roomBytes supplies a node's free space, less what other moves have reserved
-  StripePlanner(StorageHosts hosts, ToLongFunction<StorageHost> roomBytes) {
+  /// @param availableBytes supplies a node's free space, less what other moves have reserved
+  StripePlanner(StorageHosts hosts, ToLongFunction<StorageHost> availableBytes) {
     this.hosts = hosts;
-    this.roomBytes = roomBytes;
+    this.availableBytes = availableBytes;
   }
 
   /// Returns the move that a volume needs, or empty if it needs none or too little is known to
   /// decide.
   Optional<VolumeMove> move(VolumeStatus status) {
-    Volume row = status.row();
+    Volume volume = status.volume();
     Optional<StoragePolicy> conversion =
-        status.conversion(hosts).filter(next -> mayConvert(status, next));
-    if ((!row.striped() && conversion.isEmpty() && hosts.shards(row.id()).isEmpty())
+        status.conversionTarget(hosts).filter(next -> mayConvert(status, next));
+    if ((!volume.striped() && conversion.isEmpty() && hosts.shards(volume.id()).isEmpty())
         || !hasCurrentChunkCounts(status)) {
       return Optional.empty();
     }
@@ -62,36 +62,39 @@ final class StripePlanner {
   }
 
   private boolean hasCurrentChunkCounts(VolumeStatus status) {
-    return status.count().filter(count -> count.epoch() == status.row().epoch()).isPresent()
-        && hosts.members(status.row()).stream()
-            .allMatch(host -> host.lost() || (host.ready() && status.copy(host).isPresent()));
+    return status.census().filter(count -> count.epoch() == status.volume().epoch()).isPresent()
+        && hosts.members(status.volume()).stream()
+            .allMatch(host ->
+                host.lostOrGone() || (host.ready() && status.censusOfCopy(host).isPresent()));
   }
 
   /// Whether a volume may be converted to another policy. It must have no unreadable chunks, and no
   /// lost member that may still return. Its redundancy may be lowered only when no upload in
   /// progress, which was promised the higher redundancy, can still be committed to it.
   private boolean mayConvert(VolumeStatus status, StoragePolicy next) {
-    StoragePolicy now = status.row().policy();
-    boolean lower = hosts.target(next) - next.needed() < hosts.target(now) - now.needed();
+    StoragePolicy now = status.volume().policy();
+    boolean lower =
+        hosts.targetCopies(next) - next.needed() < hosts.targetCopies(now) - now.needed();
     return status.unreadableCount() == 0
-        && !awaitsMember(status.row())
-        && (!lower || status.demand().settledEpoch().equals(OptionalLong.of(status.row().epoch())));
+        && !awaitsMember(status.volume())
+        && (!lower
+            || status.demand().settledEpoch().equals(OptionalLong.of(status.volume().epoch())));
   }
 
-  private boolean awaitsMember(Volume row) {
-    return hosts.members(row).stream()
+  private boolean awaitsMember(Volume volume) {
+    return hosts.members(volume).stream()
         .anyMatch(host -> host.presence() == StorageHost.Presence.LOST);
   }
 
   private Optional<VolumeMove> repair(VolumeStatus status) {
-    Volume row = status.row();
-    if (!(row.policy() instanceof StoragePolicy.Erasure policy)) {
+    Volume volume = status.volume();
+    if (!(volume.policy() instanceof StoragePolicy.Erasure policy)) {
       return Optional.empty();
     }
-    List<NodeId> members = new ArrayList<>(row.members());
+    List<NodeId> members = new ArrayList<>(volume.members());
     List<VolumePart> filled = new ArrayList<>();
     for (int index = 0; index < policy.members() && index <= members.size(); index++) {
-      Shard shard = new Shard(row.id(), policy, index);
+      Shard shard = new Shard(volume.id(), policy, index);
       Optional<StorageHost> member =
           index < members.size() ? hosts.host(members.get(index)) : Optional.empty();
       if (member.filter(host -> canStay(status, shard, host, members)).isPresent()) {
@@ -100,7 +103,7 @@ final class StripePlanner {
         }
         continue;
       }
-      Optional<StorageHost> successor = successor(row, shard, members);
+      Optional<StorageHost> successor = successor(volume, shard, members);
       if (successor.isPresent() && canSupply(status, shard)) {
         filled.add(new VolumePart(successor.get().id(), shard.stored()));
         if (index < members.size()) {
@@ -112,7 +115,7 @@ final class StripePlanner {
     }
     return filled.isEmpty()
         ? Optional.empty()
-        : Optional.of(move(status, row.next(row.state(), members), filled));
+        : Optional.of(move(status, volume.next(volume.state(), members), filled));
   }
 
   private boolean canStay(
@@ -123,33 +126,36 @@ final class StripePlanner {
             && (status.unreadableCount() == 0 || !isOnReadyNode(shard));
     return member.serving()
         && (member.ready() || awaited)
-        && !member.failing(shard.stored())
+        && !member.hasReadOnlyCopy(shard.stored())
         && !domains(members.subList(0, shard.index())).contains(member.member().domain())
-        && (member.lost()
+        && (member.lostOrGone()
             || !canHeal(status, member)
-            || hasRoom(member, status.row(), shard.stored()));
+            || hasSpaceFor(member, status.volume(), shard.stored()));
   }
 
   /// Whether a member lacks a shard that can be reconstructed from the other members.
   private boolean canHeal(VolumeStatus status, StorageHost member) {
-    CensusResult.Copy own = status.copy(member).orElseThrow();
+    CensusResult.Copy memberCopy = status.censusOfCopy(member).orElseThrow();
     List<CensusResult.Copy> all =
-        hosts.members(status.row()).stream().flatMap(host -> status.copy(host).stream()).toList();
-    return own.lacking() > status.unreadableCount()
-        || own.missing()
+        hosts.members(status.volume()).stream()
+            .flatMap(host -> status.censusOfCopy(host).stream())
+            .toList();
+    return memberCopy.missingCount() > status.unreadableCount()
+        || memberCopy
+            .missing()
             .locals()
             .anyMatch(local ->
                 all.stream().filter(copy -> copy.has(local)).count()
-                    >= status.row().policy().needed());
+                    >= status.volume().policy().needed());
   }
 
   /// Whether a new member could obtain any shards, by copying or by decoding.
   private boolean canSupply(VolumeStatus status, Shard shard) {
-    long ready = hosts.members(status.row()).stream().filter(StorageHost::ready).count();
+    long ready = hosts.members(status.volume()).stream().filter(StorageHost::ready).count();
     return isOnReadyNode(shard)
         || (ready >= shard.policy().data()
-            && (status.unused()
-                || status.unreadableCount() < status.count().orElseThrow().named()));
+            && (status.isUnused()
+                || status.unreadableCount() < status.census().orElseThrow().referenced()));
   }
 
   private boolean isOnReadyNode(Shard shard) {
@@ -157,17 +163,17 @@ final class StripePlanner {
   }
 
   /// Returns the node that could take over a member's shards.
-  Optional<StorageHost> successor(Volume row, NodeId member) {
-    return successor(row, Shard.in(row.storedAs(member)).orElseThrow(), row.members());
+  Optional<StorageHost> successor(Volume volume, NodeId member) {
+    return successor(volume, Shard.in(volume.storedAs(member)).orElseThrow(), volume.members());
   }
 
-  private Optional<StorageHost> successor(Volume row, Shard shard, List<NodeId> members) {
+  private Optional<StorageHost> successor(Volume volume, Shard shard, List<NodeId> members) {
     List<NodeId> others = new ArrayList<>(members);
     if (shard.index() < others.size()) {
       others.remove(shard.index());
     }
     Set<String> taken = domains(others);
-    return candidates(row, shard.stored()).stream()
+    return candidates(volume, shard.stored()).stream()
         .filter(host -> !members.contains(host.id()) && !taken.contains(host.member().domain()))
         .findFirst();
   }
@@ -176,8 +182,8 @@ final class StripePlanner {
   /// The random order is seeded with the volume's id, so that successive plans make the same
   /// choice.
   private List<StorageHost> candidates(Volume next, VolumeId stored) {
-    return hosts.byRoom(new SplittableRandom(next.id().value())).stream()
-        .filter(host -> !host.failing(stored) && hasRoom(host, next, stored))
+    return hosts.shuffledByFreeSpace(new SplittableRandom(next.id().value())).stream()
+        .filter(host -> !host.hasReadOnlyCopy(stored) && hasSpaceFor(host, next, stored))
         .sorted(Comparator.comparing(host -> host.holding(stored).isEmpty()))
         .toList();
   }
@@ -189,8 +195,8 @@ final class StripePlanner {
         .collect(Collectors.toSet());
   }
 
-  private boolean hasRoom(StorageHost host, Volume next, VolumeId stored) {
-    return roomBytes.applyAsLong(host) > missingBytes(new VolumePart(host.id(), stored), next);
+  private boolean hasSpaceFor(StorageHost host, Volume next, VolumeId stored) {
+    return availableBytes.applyAsLong(host) > missingBytes(new VolumePart(host.id(), stored), next);
   }
 
   private long missingBytes(VolumePart part, Volume next) {
@@ -200,24 +206,24 @@ final class StripePlanner {
 
   /// Estimates how many bytes each member would hold under the policy of `next`.
   long partBytes(Volume next) {
-    long whole = 0;
+    long fullCopyBytes = 0;
     for (VolumePart part : hosts.parts(next.id())) {
       int share = Shard.in(part.stored()).map(shard -> shard.policy().data()).orElse(1);
-      whole = Math.max(whole, share * hosts.holding(part).orElseThrow().bytes());
+      fullCopyBytes = Math.max(fullCopyBytes, share * hosts.holding(part).orElseThrow().bytes());
     }
-    return whole / next.policy().needed();
+    return fullCopyBytes / next.policy().needed();
   }
 
   /// Plans a conversion, which fills all members for the new policy in a single move.
   private Optional<VolumeMove> convert(VolumeStatus status, StoragePolicy policy) {
-    Volume row = status.row();
-    Volume empty = new Volume(row.id(), policy, List.of(), row.state(), row.epoch());
+    Volume volume = status.volume();
+    Volume empty = new Volume(volume.id(), policy, List.of(), volume.state(), volume.epoch());
     List<NodeId> members =
         policy instanceof StoragePolicy.Erasure erasure
             ? place(empty, erasure)
-            : StorageHosts.ids(hosts.spread(policy, candidates(empty, row.id())));
-    Volume next = empty.next(row.state(), members);
-    return members.size() < hosts.target(policy)
+            : StorageHosts.ids(hosts.spreadOverDomains(policy, candidates(empty, volume.id())));
+    Volume next = empty.next(volume.state(), members);
+    return members.size() < hosts.targetCopies(policy)
         ? Optional.empty()
         : Optional.of(move(status, next, VolumePart.of(next)));
   }
@@ -252,16 +258,16 @@ final class StripePlanner {
   /// - E still has a whole copy from before a conversion. The move fills A, B and C, and then
   ///   deletes the copy of E. While one of the three is lost, the copy stays.
   private Optional<VolumeMove> planStrayDeletion(VolumeStatus status) {
-    Volume row = status.row();
-    Volume next = row.next(row.state(), row.members());
+    Volume volume = status.volume();
+    Volume next = volume.next(volume.state(), volume.members());
     // RepairPlanner clears the stray copies of a volume that is not striped.
     List<VolumePart> strays =
-        strays(row).stream()
-            .filter(part -> row.striped() || Shard.in(part.stored()).isPresent())
+        strays(volume).stream()
+            .filter(part -> volume.striped() || Shard.in(part.stored()).isPresent())
             .toList();
     Set<VolumePart> filled = new LinkedHashSet<>();
     for (VolumePart stray : strays) {
-      List<VolumePart> replacements = StripeMove.replacing(next, stray);
+      List<VolumePart> replacements = StripeMove.replacementsFor(next, stray);
       if (replacements.stream().allMatch(this::isOnHealthyNode)) {
         filled.addAll(replacements);
       }
@@ -274,14 +280,15 @@ final class StripePlanner {
     }
     // A restored catalog may list the volume under an old policy, while the nodes hold only parts
     // of a newer one. Rebuild the members from those strays.
-    boolean ofAnotherPolicy = strays.stream().anyMatch(part -> !isOf(part, row.policy()));
+    boolean ofAnotherPolicy =
+        strays.stream().anyMatch(part -> !matchesPolicy(part, volume.policy()));
     if (status.unreadableCount() > 0 && ofAnotherPolicy) {
-      return convert(status, row.policy());
+      return convert(status, volume.policy());
     }
     return Optional.empty();
   }
 
-  private static boolean isOf(VolumePart part, StoragePolicy policy) {
+  private static boolean matchesPolicy(VolumePart part, StoragePolicy policy) {
     return Shard.in(part.stored())
         .map(shard -> shard.policy().equals(policy))
         .orElse(!(policy instanceof StoragePolicy.Erasure));
@@ -289,9 +296,9 @@ final class StripePlanner {
 
   /// Returns the parts that belong to none of the volume's members, and are on nodes that are able
   /// to delete them.
-  private List<VolumePart> strays(Volume row) {
-    List<VolumePart> members = VolumePart.of(row);
-    return hosts.parts(row.id()).stream()
+  private List<VolumePart> strays(Volume volume) {
+    List<VolumePart> members = VolumePart.of(volume);
+    return hosts.parts(volume.id()).stream()
         .filter(part -> !members.contains(part) && isOnHealthyNode(part))
         .toList();
   }
@@ -299,31 +306,31 @@ final class StripePlanner {
   private boolean isOnHealthyNode(VolumePart part) {
     return hosts
         .host(part.node())
-        .filter(host -> host.ready() && !host.failing(part.stored()))
+        .filter(host -> host.ready() && !host.hasReadOnlyCopy(part.stored()))
         .isPresent();
   }
 
   /// Plans moving one node's shards of a sealed volume to an emptier node.
   Optional<VolumeMove> balance(VolumeStatus status, StorageHost from, StorageHost to) {
-    Volume row = status.row();
+    Volume volume = status.volume();
     List<NodeId> members =
-        row.members().stream().map(node -> node.equals(from.id()) ? to.id() : node).toList();
-    if (row.state() != Volume.State.SEALED
-        || !row.members().contains(from.id())
-        || row.members().contains(to.id())
-        || domains(members).size() < row.policy().members()
+        volume.members().stream().map(node -> node.equals(from.id()) ? to.id() : node).toList();
+    if (volume.state() != Volume.State.SEALED
+        || !volume.members().contains(from.id())
+        || volume.members().contains(to.id())
+        || domains(members).size() < volume.policy().members()
         || !hasCurrentChunkCounts(status)) {
       return Optional.empty();
     }
-    VolumePart part = new VolumePart(to.id(), row.storedAs(from.id()));
-    long bytes = partBytes(row);
+    VolumePart part = new VolumePart(to.id(), volume.storedAs(from.id()));
+    long bytes = partBytes(volume);
     boolean useful =
-        hosts.members(row).stream().allMatch(status::completeAt)
+        hosts.members(volume).stream().allMatch(status::completeAt)
             && isOnHealthyNode(part)
-            && hasRoom(to, row, part.stored())
+            && hasSpaceFor(to, volume, part.stored())
             && to.usedFraction(bytes) < from.usedFraction(-bytes);
     return useful
-        ? Optional.of(move(status, row.next(row.state(), members), List.of(part)))
+        ? Optional.of(move(status, volume.next(volume.state(), members), List.of(part)))
         : Optional.empty();
   }
 
@@ -334,28 +341,28 @@ final class StripePlanner {
   /// A whole copy goes when all three members are filled. It stays while the volume has only two
   /// members.
   private boolean mayDrop(VolumePart stray, Volume next, List<VolumePart> filled) {
-    List<VolumePart> replacements = StripeMove.replacing(next, stray);
+    List<VolumePart> replacements = StripeMove.replacementsFor(next, stray);
     if (!filled.containsAll(replacements)) {
       return false;
     }
     boolean needsAllMembers = replacements.equals(VolumePart.of(next));
-    boolean hasAllMembers = next.members().size() >= hosts.target(next.policy());
+    boolean hasAllMembers = next.members().size() >= hosts.targetCopies(next.policy());
     return hasAllMembers || !needsAllMembers;
   }
 
   /// Builds the move that fills these parts of `next` from all readable parts, and then deletes the
   /// strays that [#mayDrop] allows.
   private VolumeMove move(VolumeStatus status, Volume next, List<VolumePart> filled) {
-    Volume row = status.row();
+    Volume volume = status.volume();
     List<VolumePart> sources =
-        Stream.concat(VolumePart.of(row).stream(), hosts.parts(row.id()).stream())
+        Stream.concat(VolumePart.of(volume).stream(), hosts.parts(volume.id()).stream())
             .distinct()
             .filter(part -> hosts.host(part.node()).filter(StorageHost::ready).isPresent())
             .toList();
     List<VolumePart> dropped =
         strays(next).stream().filter(stray -> mayDrop(stray, next, filled)).toList();
     List<StorageHost> receivers = hostsOf(filled);
-    List<StorageHost> members = hosts.members(row).stream().filter(StorageHost::ready).toList();
+    List<StorageHost> members = hosts.members(volume).stream().filter(StorageHost::ready).toList();
     long bytes = filled.stream().mapToLong(part -> missingBytes(part, next)).sum();
     return new VolumeMove(
         status,

@@ -55,58 +55,59 @@ final class StripeRepair {
   /// Fills the new parts, checks them, switches the volume to its new members, and deletes the
   /// parts that are no longer needed.
   ///
-  /// @param row the volume's catalog record, already closed to writes in a new epoch
+  /// @param volume the volume's catalog record, already closed to writes in a new epoch
   /// @param knownUnreadable how many referenced chunks were already known to have too few shards
-  void run(Volume row, int knownUnreadable) {
-    move.sources().forEach(part -> Repair.fence(storage, part, row.epoch()));
+  void run(Volume volume, int knownUnreadable) {
+    move.sources().forEach(part -> Repair.fence(storage, part, volume.epoch()));
     List<VolumePart> parts =
         Stream.concat(move.sources().stream(), move.filled().stream()).distinct().toList();
-    StripeSurvey before = StripeSurvey.take(row.id(), parts, catalog, storage);
-    ChunkSet wanted = before.wanted(row);
+    StripeSurvey before = StripeSurvey.take(volume.id(), parts, catalog, storage);
+    ChunkSet wanted = before.possiblyNeededChunks(volume);
     Map<VolumePart, ChunkSet> failed = new HashMap<>();
-    move.filled().forEach(part -> failed.put(part, fill(part, row, wanted, before)));
+    move.filled().forEach(part -> failed.put(part, fill(part, volume, wanted, before)));
 
-    StripeSurvey after = StripeSurvey.take(row.id(), parts, catalog, storage);
-    int unreadable = after.named().minus(after.readable()).size();
-    boolean converts = !move.next().policy().equals(row.policy());
+    StripeSurvey after = StripeSurvey.take(volume.id(), parts, catalog, storage);
+    int unreadable = after.referenced().minus(after.readable()).size();
+    boolean converts = !move.next().policy().equals(volume.policy());
     require(
         unreadable <= (converts ? 0 : knownUnreadable), "more chunks are damaged than was known");
     failed.forEach((part, chunks) -> {
-      ChunkSet due = wanted.plus(after.named()).intersection(after.obtainable(part));
+      ChunkSet due = wanted.plus(after.referenced()).intersection(after.obtainable(part));
       // A disk with intermittent faults may list a chunk that it has just failed to read.
       require(
-          due.minus(after.at(part).minus(chunks)).isEmpty(),
+          due.minus(after.chunksIn(part).minus(chunks)).isEmpty(),
           "node " + part.node().brief() + " still lacks chunks");
     });
 
     Volume next =
         volumeTable.change(
             new Volume(
-                row.id(),
+                volume.id(),
                 move.next().policy(),
                 move.next().members(),
-                row.state(),
-                row.epoch() + 1));
+                volume.state(),
+                volume.epoch() + 1));
     move.dropped().forEach(part -> requireSafeToDelete(part, next, before, after));
-    move.dropped().forEach(part -> storage.at(part.node()).drop(part.stored(), next.epoch()));
+    move.dropped()
+        .forEach(part -> storage.serviceOf(part.node()).drop(part.stored(), next.epoch()));
   }
 
   /// Gives a part the chunks that it lacks. A new member also verifies all chunks that it has, as
   /// does any member if the move deletes a part.
   ///
   /// @return the chunks that the part should have, but could neither read nor obtain
-  private ChunkSet fill(VolumePart part, Volume row, ChunkSet wanted, StripeSurvey survey) {
-    boolean verify = !move.dropped().isEmpty() || !VolumePart.of(row).contains(part);
+  private ChunkSet fill(VolumePart part, Volume volume, ChunkSet wanted, StripeSurvey survey) {
+    boolean verify = !move.dropped().isEmpty() || !VolumePart.of(volume).contains(part);
     ChunkSet left =
         wanted
             .intersection(survey.obtainable(part))
-            .minus(verify ? ChunkSet.EMPTY : survey.at(part));
-    VolumeService node = storage.at(part.node());
+            .minus(verify ? ChunkSet.EMPTY : survey.chunksIn(part));
+    VolumeService node = storage.serviceOf(part.node());
     List<VolumePart> others = move.sources().stream().filter(it -> !it.equals(part)).toList();
-    storage.open(part, row.epoch()); // Safe: no writer has a lease for this epoch.
+    storage.open(part, volume.epoch()); // Safe: no writer has a lease for this epoch.
     for (VolumePart sameShardSource : others) {
       if (sameShardSource.stored().equals(part.stored())) {
-        ChunkSet offered = left.intersection(survey.at(sameShardSource));
+        ChunkSet offered = left.intersection(survey.chunksIn(sameShardSource));
         left =
             left.minus(offered)
                 .plus(
@@ -115,21 +116,22 @@ final class StripeRepair {
                         part,
                         List.of(sameShardSource),
                         batch ->
-                            node.pull(part.stored(), row.epoch(), batch, sameShardSource.node())));
+                            node.pull(
+                                part.stored(), volume.epoch(), batch, sameShardSource.node())));
       }
     }
     List<VolumePart> sourceParts =
         others.stream()
-            .filter(it -> !survey.at(it).isEmpty())
-            .limit(row.policy().needed())
+            .filter(it -> !survey.chunksIn(it).isEmpty())
+            .limit(volume.policy().needed())
             .toList();
     left =
         inBatches(
             left,
             part,
             sourceParts,
-            batch -> node.rebuild(part.stored(), row.epoch(), batch, others));
-    node.seal(part.stored(), row.epoch());
+            batch -> node.rebuild(part.stored(), volume.epoch(), batch, others));
+    node.seal(part.stored(), volume.epoch());
     return left;
   }
 
@@ -180,18 +182,18 @@ final class StripeRepair {
   /// condemned, which means that the catalog will refuse to commit it.
   private void requireSafeToDelete(
       VolumePart part, Volume next, StripeSurvey before, StripeSurvey after) {
-    ChunkSet replaced = after.atAll(StripeMove.replacing(move.next(), part));
+    ChunkSet replaced = after.chunksInAll(StripeMove.replacementsFor(move.next(), part));
     boolean damaged =
         storage.hosts().holding(part).filter(held -> held.damaged() > 0).isPresent()
-            || !before.at(part).minus(after.at(part)).isEmpty();
+            || !before.chunksIn(part).minus(after.chunksIn(part)).isEmpty();
     require(
-        !damaged || after.named().minus(replaced).isEmpty(),
+        !damaged || after.referenced().minus(replaced).isEmpty(),
         "node " + part.node().brief() + " has damaged shards that may be the last ones");
     // Close the part to writes again. A disk that was too full to record this the first time may
     // have accepted writes since its chunks were listed.
-    storage.at(part.node()).seal(part.stored(), next.epoch());
+    storage.serviceOf(part.node()).seal(part.stored(), next.epoch());
     ChunkSet onlyInThisPart =
-        storage.at(part.node()).census(part.stored(), after.at(part)).minus(replaced);
+        storage.serviceOf(part.node()).census(part.stored(), after.chunksIn(part)).minus(replaced);
     for (ChunkSet page : onlyInThisPart.parts(Limits.PAGE_ENTRIES)) {
       int condemned = catalog.execute(new CatalogCommand.CondemnChunks(page.ids(next.id()))).size();
       require(

@@ -17,32 +17,33 @@ import java.util.Map;
 /// part. A part (`VolumePart`) is what one node stores of the volume: one shard of each chunk, or a
 /// full copy.
 ///
-/// @param named the chunks that versions and jobs reference
+/// @param referenced the chunks that versions and jobs reference
 /// @param held the intact chunks in each part
-record StripeSurvey(ChunkSet named, Map<VolumePart, ChunkSet> held) {
+record StripeSurvey(ChunkSet referenced, Map<VolumePart, ChunkSet> held) {
   /// Queries the catalog first and then the parts, so that a chunk committed in between can't
   /// appear to be missing. A second catalog query excludes chunks that were freed in between.
   static StripeSurvey take(
       VolumeId volume, List<VolumePart> parts, Catalog catalog, StorageControl storage) {
-    ChunkSet named = ChunkSurvey.named(volume, catalog);
+    ChunkSet referenced = ChunkSurvey.named(volume, catalog);
     Map<VolumePart, ChunkSet> held = new LinkedHashMap<>();
-    parts.forEach(part -> held.put(part, storage.at(part.node()).census(part.stored(), named)));
-    return new StripeSurvey(named.intersection(ChunkSurvey.named(volume, catalog)), held);
+    parts.forEach(
+        part -> held.put(part, storage.serviceOf(part.node()).census(part.stored(), referenced)));
+    return new StripeSurvey(referenced.intersection(ChunkSurvey.named(volume, catalog)), held);
   }
 
-  ChunkSet at(VolumePart part) {
+  ChunkSet chunksIn(VolumePart part) {
     return held.getOrDefault(part, ChunkSet.EMPTY);
   }
 
   /// Returns the chunks that all of these parts have.
-  ChunkSet atAll(List<VolumePart> parts) {
-    return ChunkSet.inAtLeast(parts.size(), parts.stream().map(this::at).toList());
+  ChunkSet chunksInAll(List<VolumePart> parts) {
+    return ChunkSet.inAtLeast(parts.size(), parts.stream().map(this::chunksIn).toList());
   }
 
   /// Returns the chunks that may be needed: those that are referenced, and any that a member has,
   /// even if uncommitted.
-  ChunkSet wanted(Volume row) {
-    return VolumePart.of(row).stream().map(this::at).reduce(named, ChunkSet::plus);
+  ChunkSet possiblyNeededChunks(Volume volume) {
+    return VolumePart.of(volume).stream().map(this::chunksIn).reduce(referenced, ChunkSet::plus);
   }
 
   /// Returns the chunks that have a full copy, or enough shards under one policy.
@@ -68,7 +69,7 @@ record StripeSurvey(ChunkSet named, Map<VolumePart, ChunkSet> held) {
   private ChunkSet storedAs(VolumeId stored) {
     return held.keySet().stream()
         .filter(part -> part.stored().equals(stored))
-        .map(this::at)
+        .map(this::chunksIn)
         .reduce(ChunkSet.EMPTY, ChunkSet::plus);
   }
 }

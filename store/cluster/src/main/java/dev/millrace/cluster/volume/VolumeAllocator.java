@@ -46,7 +46,7 @@ final class VolumeAllocator implements VolumeLeases {
   private final VolumeTable volumeTable;
   private final StorageControl storage;
   private final Clock clock;
-  private final AtomicInteger turn = new AtomicInteger();
+  private final AtomicInteger roundRobinCounter = new AtomicInteger();
   private final ReentrantLock openingLock = new ReentrantLock();
 
   @GuardedBy("openingLock")
@@ -55,8 +55,8 @@ final class VolumeAllocator implements VolumeLeases {
   /// A volume that can be leased, because all its members have opened it during this leader's Raft
   /// term.
   ///
-  /// @param complaints the number of failed writes that have been reported for it
-  private record Offer(Volume row, AtomicInteger complaints) {}
+  /// @param failureReports the number of failed writes that have been reported for it
+  private record Offer(Volume volume, AtomicInteger failureReports) {}
 
   private final Map<VolumeId, Offer> offers = new ConcurrentSkipListMap<>();
 
@@ -99,12 +99,12 @@ final class VolumeAllocator implements VolumeLeases {
       Supplier<VolumeRequirement> currentRequirement, Optional<NodeId> writer) {
     volumeTable.load();
     VolumeRequirement requirement = currentRequirement.get();
-    List<Volume> offered = offered(requirement);
+    List<Volume> offered = leasableVolumes(requirement);
     if (offered.isEmpty()) {
       openingLock.lock();
       try {
         requirement = currentRequirement.get();
-        offered = offered(requirement);
+        offered = leasableVolumes(requirement);
         offered =
             offered.isEmpty()
                 ? List.of(openAnother(requirement, requirement.nodes(), writer))
@@ -116,14 +116,14 @@ final class VolumeAllocator implements VolumeLeases {
         && !requirement.nodesWithIdleDisks(offered).isEmpty()) {
       openVolumeOnIdleDisks(requirement, writer);
     }
-    Volume row = offered.get(Math.floorMod(turn.getAndIncrement(), offered.size()));
+    Volume volume = offered.get(Math.floorMod(roundRobinCounter.getAndIncrement(), offered.size()));
     return new VolumeLease(
-        row, clock.nanoTime() + LEASE.toNanos(), requirement.shortfall(), OptionalLong.empty());
+        volume, clock.nanoTime() + LEASE.toNanos(), requirement.shortfall(), OptionalLong.empty());
   }
 
-  private List<Volume> offered(VolumeRequirement requirement) {
-    offers.values().removeIf(offer -> !volumeTable.isCurrent(offer.row()));
-    return offers.values().stream().map(Offer::row).filter(requirement::isMetBy).toList();
+  private List<Volume> leasableVolumes(VolumeRequirement requirement) {
+    offers.values().removeIf(offer -> !volumeTable.isCurrent(offer.volume()));
+    return offers.values().stream().map(Offer::volume).filter(requirement::isMetBy).toList();
   }
 
   /// Opens one more volume, to put idle disks to use. Other writers don't wait for this.
@@ -132,7 +132,7 @@ final class VolumeAllocator implements VolumeLeases {
       return;
     }
     try {
-      List<StorageHost> idle = requirement.nodesWithIdleDisks(offered(requirement));
+      List<StorageHost> idle = requirement.nodesWithIdleDisks(leasableVolumes(requirement));
       if (!idle.isEmpty()) {
         openAnother(requirement, idle, writer);
       }
@@ -151,8 +151,8 @@ final class VolumeAllocator implements VolumeLeases {
     // reach.
     StorageHosts hosts = requirement.hosts().asLeaderSees();
     for (VolumeStatus status : volumeTable.all()) {
-      List<StorageHost> members = VolumeLifecycle.reopening(status, hosts);
-      Volume next = status.row().next(Volume.State.OPEN, StorageHosts.ids(members));
+      List<StorageHost> members = VolumeLifecycle.membersForReopening(status, hosts);
+      Volume next = status.volume().next(Volume.State.OPEN, StorageHosts.ids(members));
       if (requirement.isMetBy(next)
           && members.stream().anyMatch(idle::contains)
           && !offers.containsKey(next.id())
@@ -164,7 +164,7 @@ final class VolumeAllocator implements VolumeLeases {
         }
       }
     }
-    List<StorageHost> members = new ArrayList<>(requirement.place(idle, random));
+    List<StorageHost> members = new ArrayList<>(requirement.chooseMembers(idle, random));
     int writerPosition = writer.map(StorageHosts.ids(members)::indexOf).orElse(-1);
     if (writerPosition >= 0 && requirement.policy() instanceof StoragePolicy.Erasure erasure) {
       // Give the writer's own node the last data shard, which is sent at the same time as the
@@ -173,25 +173,26 @@ final class VolumeAllocator implements VolumeLeases {
       Collections.swap(members, writerPosition, erasure.data() - 1);
     }
     return offer(() -> {
-      Volume row = volumeTable.create(requirement.policy(), StorageHosts.ids(members));
+      Volume volume = volumeTable.create(requirement.policy(), StorageHosts.ids(members));
       volumeTable.recordCensus(
-          row.id(),
-          new ChunkSurvey(ChunkSet.EMPTY, Map.of()).count(row, members, 0, clock.nanoTime()));
-      return row;
+          volume.id(),
+          new ChunkSurvey(ChunkSet.EMPTY, Map.of())
+              .toCensusResult(volume, members, 0, clock.nanoTime()));
+      return volume;
     });
   }
 
   /// Commits a volume's catalog record, opens the volume on its members, and makes it available for
   /// leases.
   private Volume offer(Supplier<Volume> change) {
-    Volume row = null;
+    Volume volume = null;
     try {
-      row = change.get();
-      for (NodeId member : row.members()) {
-        storage.open(member, row);
+      volume = change.get();
+      for (NodeId member : volume.members()) {
+        storage.open(member, volume);
       }
     } catch (MillraceException e) {
-      if (row == null && e.code() != ErrorCode.PRECONDITION_FAILED) {
+      if (volume == null && e.code() != ErrorCode.PRECONDITION_FAILED) {
         throw e;
       }
       throw new MillraceException(
@@ -199,22 +200,22 @@ final class VolumeAllocator implements VolumeLeases {
           "volume: it could not be opened (" + e.getMessage() + "): try again",
           e);
     }
-    offers.put(row.id(), new Offer(row, new AtomicInteger()));
-    return row;
+    offers.put(volume.id(), new Offer(volume, new AtomicInteger()));
+    return volume;
   }
 
   /// Handles a failed write. An error returned by the member closes the volume at once. A lack of
   /// response may be the writer's fault, so it closes the volume only on a second report, or if the
   /// leader has also found the member unresponsive.
   @Override
-  public void report(VolumeLease lease, NodeId member, ErrorCode reason) {
+  public void reportFailure(VolumeLease lease, NodeId member, ErrorCode reason) {
     Offer offer = offers.get(lease.volume().id());
     if (offer == null
-        || offer.row().epoch() != lease.volume().epoch()
+        || offer.volume().epoch() != lease.volume().epoch()
         || reason == ErrorCode.BUSY) {
       return;
     }
-    Volume row = offer.row();
+    Volume volume = offer.volume();
     boolean isDiskError =
         reason == ErrorCode.DISK_FULL
             || reason == ErrorCode.READ_ONLY
@@ -224,7 +225,7 @@ final class VolumeAllocator implements VolumeLeases {
         isDiskError
             || full
             || reason == ErrorCode.STALE_EPOCH
-            || offer.complaints().incrementAndGet() > 1
+            || offer.failureReports().incrementAndGet() > 1
             || storage.hosts().host(member).filter(StorageHost::ready).isEmpty();
     if (!close) {
       return;
@@ -233,16 +234,16 @@ final class VolumeAllocator implements VolumeLeases {
     // as full.
     openingLock.lock();
     try {
-      if (offers.remove(row.id(), offer) && volumeTable.isCurrent(row)) {
-        LOG.info("event=volume-left volume={} node={} code={}", row.id(), member, reason);
+      if (offers.remove(volume.id(), offer) && volumeTable.isCurrent(volume)) {
+        LOG.info("event=volume-left volume={} node={} code={}", volume.id(), member, reason);
         if (isDiskError) {
-          storage.failed(member);
+          storage.recordFailure(member);
         }
         volumeTable.change(
-            row.next(full ? Volume.State.SEALED : Volume.State.CLOSED, row.members()));
+            volume.next(full ? Volume.State.SEALED : Volume.State.CLOSED, volume.members()));
       }
     } catch (MillraceException e) {
-      LOG.info("event=volume-not-closed volume={} reason=\"{}\"", row.id(), e.getMessage());
+      LOG.info("event=volume-not-closed volume={} reason=\"{}\"", volume.id(), e.getMessage());
     } finally {
       openingLock.unlock();
     }

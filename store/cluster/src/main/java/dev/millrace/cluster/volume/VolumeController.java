@@ -126,8 +126,9 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
         new VolumeView<>(
             volumeTable,
             storage,
-            (status, hosts) -> Optional.of(status.displaced(hosts)).filter(set -> !set.isEmpty()));
-    this.conversions = new VolumeView<>(volumeTable, storage, VolumeStatus::conversion);
+            (status, hosts) ->
+                Optional.of(status.displacedPolicies(hosts)).filter(set -> !set.isEmpty()));
+    this.conversions = new VolumeView<>(volumeTable, storage, VolumeStatus::conversionTarget);
   }
 
   /// Starts a controller. Does not block.
@@ -214,7 +215,7 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
     }
 
     @Override
-    public long changes() {
+    public long catalogRevision() {
       return term.appliedIndex();
     }
 
@@ -234,7 +235,7 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
     }
 
     @Override
-    public void demanded(VolumeId id, RedundancyDemand demand) {
+    public void recordDemand(VolumeId id, RedundancyDemand demand) {
       volumeTable.recordDemand(id, demand);
     }
   }
@@ -255,8 +256,8 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
   }
 
   @Override
-  public void report(VolumeLease lease, NodeId member, ErrorCode reason) {
-    allocator.report(lease, member, reason);
+  public void reportFailure(VolumeLease lease, NodeId member, ErrorCode reason) {
+    allocator.reportFailure(lease, member, reason);
   }
 
   @Override
@@ -295,7 +296,7 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
   /// @param recountFirst whether to query the nodes first, and wait until their responses are
   ///   counted. A volume under repair is counted only afterwards, so the figures may still be
   ///   `counting`
-  public LedgerReport report(boolean recountFirst) {
+  public LedgerReport reportFailure(boolean recountFirst) {
     if (recountFirst) {
       for (int attempt = 1; recount().counting() && attempt < MAX_RECOUNTS; attempt++) {
         Waits.pause("count", Duty.LEDGER.period());
@@ -313,7 +314,7 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
   /// Returns the volumes that can't be converted between replication and erasure coding, because
   /// some of their versions need the current form. Each is mapped to the policies that it therefore
   /// doesn't meet. The chunks of buckets with those policies must be rewritten into other volumes.
-  public Map<VolumeId, Set<StoragePolicy>> displaced() {
+  public Map<VolumeId, Set<StoragePolicy>> displacedPolicies() {
     return displaced.get();
   }
 
@@ -356,7 +357,7 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
     StorageHosts hosts = storage.hosts();
     boolean repairing = repairs.progress().volumes() > 0;
     List<Problem> problems =
-        new ArrayList<>(StorageProblems.of(reading, hosts, masters(), repairing));
+        new ArrayList<>(StorageProblems.ofCluster(reading, hosts, masters(), repairing));
     long converting = conversions.get().size();
     StorageProblems.ofConversion(reading.figures(), converting, repairing).ifPresent(problems::add);
     repairs.problem().ifPresent(problems::add);

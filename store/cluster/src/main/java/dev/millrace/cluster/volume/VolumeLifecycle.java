@@ -25,15 +25,16 @@ final class VolumeLifecycle {
 
   /// Returns the state that the volume should be in. This never opens or seals a volume, since only
   /// writers cause those changes.
-  static Volume.State state(VolumeStatus status, StorageHosts hosts) {
-    List<StorageHost> members = hosts.members(status.row());
-    if (members.stream().filter(host -> !host.lost() && !status.emptyAt(host)).count()
-        < status.row().policy().needed()) {
+  static Volume.State targetState(VolumeStatus status, StorageHosts hosts) {
+    List<StorageHost> members = hosts.members(status.volume());
+    if (members.stream().filter(host -> !host.lostOrGone() && !status.emptyAt(host)).count()
+        < status.volume().policy().needed()) {
       return Volume.State.LOST;
     }
-    return switch (status.row().state()) {
+    return switch (status.volume().state()) {
       case OPEN ->
-          members.size() == status.row().members().size() && mayAcceptWrites(status, members, hosts)
+          members.size() == status.volume().members().size()
+                  && mayAcceptWrites(status, members, hosts)
               ? Volume.State.OPEN
               : Volume.State.CLOSED;
       case CLOSED, LOST -> Volume.State.CLOSED;
@@ -45,46 +46,47 @@ final class VolumeLifecycle {
       VolumeStatus status, List<StorageHost> members, StorageHosts hosts) {
     // A replicated volume that is waiting to be erasure-coded must take no new chunks, because they
     // could prevent the conversion.
-    return status.demanded(hosts).equals(status.row().policy())
-        && status.conversion(hosts).isEmpty()
-        && (status.row().striped() || !status.demand().hasStripes())
+    return status.demandedPolicy(hosts).equals(status.volume().policy())
+        && status.conversionTarget(hosts).isEmpty()
+        && (status.volume().striped() || !status.demand().hasStripes())
         && members.stream()
             .allMatch(host ->
                 host.mayTakeWrites()
-                    && !host.failing(status.row())
+                    && !host.hasReadOnlyCopy(status.volume())
                     && status.missingChunkCount(host) == 0);
   }
 
   /// Returns the members with which a volume can be reopened, or an empty list if it can't be.
   /// Normally all members must accept writes. A small replicated volume can also be reopened
   /// without its unavailable members, if every available member accepts writes and has all chunks.
-  static List<StorageHost> reopening(VolumeStatus status, StorageHosts hosts) {
-    Volume row = status.row();
+  static List<StorageHost> membersForReopening(VolumeStatus status, StorageHosts hosts) {
+    Volume volume = status.volume();
     List<StorageHost> members =
-        hosts.members(row).stream().filter(StorageHost::takesWrites).toList();
-    if (row.state() == Volume.State.SEALED || !mayAcceptWrites(status, members, hosts)) {
+        hosts.members(volume).stream().filter(StorageHost::takesWrites).toList();
+    if (volume.state() == Volume.State.SEALED || !mayAcceptWrites(status, members, hosts)) {
       return List.of();
     }
     boolean canReopen =
-        members.size() == row.members().size()
+        members.size() == volume.members().size()
             ? members.stream()
-                .allMatch(host -> status.completeAt(host) || host.holding(row).isPresent())
-            : !row.striped()
-                && hosts.bytes(row.id()) < SMALL_BYTES
+                .allMatch(host -> status.completeAt(host) || host.holding(volume).isPresent())
+            : !volume.striped()
+                && hosts.bytes(volume.id()) < SMALL_BYTES
                 && members.stream().allMatch(status::completeAt)
-                && hosts.members(row).stream().filter(StorageHost::ready).count() == members.size();
+                && hosts.members(volume).stream().filter(StorageHost::ready).count()
+                    == members.size();
     return canReopen ? members : List.of();
   }
 
   /// Returns the members that would still accept writes although the volume isn't open, because
   /// they were unavailable when it was closed, or the request was lost.
-  static List<StorageHost> unfenced(Volume row, StorageHosts hosts) {
-    return row.state() == Volume.State.OPEN
+  static List<StorageHost> unfencedMembers(Volume volume, StorageHosts hosts) {
+    return volume.state() == Volume.State.OPEN
         ? List.of()
-        : hosts.members(row).stream()
+        : hosts.members(volume).stream()
             .filter(StorageHost::ready)
             .filter(host ->
-                host.holding(row)
+                host.holding(volume)
                     .filter(held -> held.writable() && held.epoch().open())
                     .isPresent())
             .toList();

@@ -31,9 +31,9 @@ record VolumeMove(
 
   /// Returns how many failure domains would have to fail for the volume to become unreadable. The
   /// lower the number, the more urgent the move.
-  int safety() {
+  int failuresUntilLoss() {
     return StorageHosts.domains(sources.stream().filter(status::completeAt).toList())
-        - status.row().policy().needed()
+        - status.volume().policy().needed()
         + 1;
   }
 }

@@ -37,7 +37,7 @@ record VolumeRequirement(
           "write: %s of %s%s are possible, and %s needs at least %s (%s): "
                   .formatted(
                       copies,
-                      hosts.target(policy),
+                      hosts.targetCopies(policy),
                       policy instanceof StoragePolicy.Erasure ? " shards" : " copies",
                       policy,
                       minimum,
@@ -61,20 +61,20 @@ record VolumeRequirement(
         hosts);
   }
 
-  boolean isMetBy(Volume row) {
-    return row.policy().equals(policy)
-        && StorageHosts.ids(nodes).containsAll(row.members())
-        && hosts.copies(policy, hosts.members(row)) == copies;
+  boolean isMetBy(Volume volume) {
+    return volume.policy().equals(policy)
+        && StorageHosts.ids(nodes).containsAll(volume.members())
+        && hosts.copies(policy, hosts.members(volume)) == copies;
   }
 
   /// Returns the nodes that have more disks than open volumes. Returns none while the target can't
   /// be met, because each extra volume would need a repair later.
   List<StorageHost> nodesWithIdleDisks(List<Volume> open) {
-    return copies < hosts.target(policy) || !nodes.stream().allMatch(StorageHost::ready)
+    return copies < hosts.targetCopies(policy) || !nodes.stream().allMatch(StorageHost::ready)
         ? List.of()
         : nodes.stream()
             .filter(host ->
-                open.stream().filter(row -> row.members().contains(host.id())).count()
+                open.stream().filter(volume -> volume.members().contains(host.id())).count()
                     < host.disksWithSpace().size())
             .toList();
   }
@@ -83,11 +83,11 @@ record VolumeRequirement(
   ///
   /// @param preferredNodes the nodes to prefer
   /// @throws MillraceException UNAVAILABLE while a required node is not responding
-  List<StorageHost> place(List<StorageHost> preferredNodes, RandomGenerator random) {
+  List<StorageHost> chooseMembers(List<StorageHost> preferredNodes, RandomGenerator random) {
     List<StorageHost> members =
-        hosts.spread(
+        hosts.spreadOverDomains(
             policy,
-            hosts.byRoom(random).stream()
+            hosts.shuffledByFreeSpace(random).stream()
                 .filter(nodes::contains)
                 .sorted(Comparator.comparing(host -> !preferredNodes.contains(host)))
                 .toList());
@@ -99,7 +99,7 @@ record VolumeRequirement(
   }
 
   Optional<Shortfall> shortfall() {
-    int target = hosts.target(policy);
+    int target = hosts.targetCopies(policy);
     return copies < target
         ? Optional.of(
             new Shortfall(

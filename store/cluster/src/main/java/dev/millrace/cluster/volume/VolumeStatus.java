@@ -20,31 +20,32 @@ import java.util.stream.IntStream;
 
 /// Everything that the leader knows about one volume, a group of chunks stored on the same nodes.
 ///
-/// @param row the volume's catalog record
-/// @param count the result of the last census, which compares the chunks on the nodes with the
+/// @param volume the volume's catalog record
+/// @param census the result of the last census, which compares the chunks on the nodes with the
 ///   catalog. It is empty before the volume's first census under this leader
 /// @param demand the storage policies that the versions in the volume require
-record VolumeStatus(Volume row, Optional<CensusResult> count, RedundancyDemand demand) {
+record VolumeStatus(Volume volume, Optional<CensusResult> census, RedundancyDemand demand) {
   VolumeId id() {
-    return row.id();
+    return volume.id();
   }
 
   /// Returns the census result for a node's copy. It is empty if the node wasn't counted, or may
   /// have lost chunks since.
-  Optional<CensusResult.Copy> copy(StorageHost host) {
-    return count
-        .map(known -> known.copies().get(host.id()))
+  Optional<CensusResult.Copy> censusOfCopy(StorageHost host) {
+    return census
+        .map(result -> result.copies().get(host.id()))
         .filter(
             copy -> host.inventory().filter(now -> now.revision() == copy.revision()).isPresent());
   }
 
   /// Returns the census result for a node's copy, unless the node's integrity check (scrub) is
   /// overdue, or damage was found after the census.
-  Optional<CensusResult.Copy> verified(StorageHost host) {
-    if (host.holding(row).filter(Inventory.Holding::overdue).isPresent()) {
+  Optional<CensusResult.Copy> verifiedCopy(StorageHost host) {
+    if (host.holding(volume).filter(Inventory.Holding::overdue).isPresent()) {
       return Optional.empty();
     }
-    return copy(host).filter(copy -> damaged(host.holding(row)) <= damaged(copy.holding()));
+    return censusOfCopy(host)
+        .filter(copy -> damaged(host.holding(volume)) <= damaged(copy.holding()));
   }
 
   private static long damaged(Optional<Inventory.Holding> holding) {
@@ -52,31 +53,31 @@ record VolumeStatus(Volume row, Optional<CensusResult> count, RedundancyDemand d
   }
 
   boolean completeAt(StorageHost host) {
-    return copy(host).filter(CensusResult.Copy::complete).isPresent();
+    return censusOfCopy(host).filter(CensusResult.Copy::complete).isPresent();
   }
 
   /// Returns how many referenced chunks a node is known to lack.
   int missingChunkCount(StorageHost host) {
-    return copy(host).map(CensusResult.Copy::lacking).orElse(0);
+    return censusOfCopy(host).map(CensusResult.Copy::missingCount).orElse(0);
   }
 
   /// Whether a node is known to lack all referenced chunks, for example because it has a new disk.
   boolean emptyAt(StorageHost host) {
-    return count
-        .filter(known -> known.named() > 0 && missingChunkCount(host) == known.named())
+    return census
+        .filter(result -> result.referenced() > 0 && missingChunkCount(host) == result.referenced())
         .isPresent();
   }
 
   /// Returns how many referenced chunks have no good copy or too few shards, or 0 before the first
   /// census.
   int unreadableCount() {
-    return count.map(CensusResult::unreadableCount).orElse(0);
+    return census.map(CensusResult::unreadableCount).orElse(0);
   }
 
   /// Whether some chunk may have too few copies or shards to be read. A copy that hasn't been
   /// counted is assumed to be good.
   boolean isAtRisk(StorageHosts hosts) {
-    return holders(hosts, CensusResult.Copy::complete).size() < row.policy().needed();
+    return holders(hosts, CensusResult.Copy::complete).size() < volume.policy().needed();
   }
 
   /// Whether a chunk is known to have too few copies or shards on the members that are not lost.
@@ -85,100 +86,101 @@ record VolumeStatus(Volume row, Optional<CensusResult> count, RedundancyDemand d
   }
 
   private List<StorageHost> holders(StorageHosts hosts, Predicate<CensusResult.Copy> isGoodCopy) {
-    return hosts.members(row).stream()
-        .filter(host -> !host.lost() && copy(host).map(isGoodCopy::test).orElse(true))
+    return hosts.members(volume).stream()
+        .filter(host -> !host.lostOrGone() && censusOfCopy(host).map(isGoodCopy::test).orElse(true))
         .toList();
   }
 
   /// Whether these members are enough to read a chunk. A small chunk leaves some data shards empty,
   /// and a reader doesn't need those.
   boolean isReadable(Extent chunk, List<StorageHost> holders) {
-    if (holders.size() >= row.policy().needed()
-        || !(row.policy() instanceof StoragePolicy.Erasure policy)) {
-      return holders.size() >= row.policy().needed();
+    if (holders.size() >= volume.policy().needed()
+        || !(volume.policy() instanceof StoragePolicy.Erasure policy)) {
+      return holders.size() >= volume.policy().needed();
     }
     Stripe stripe = new Stripe(policy, chunk.lengthBytes());
     List<NodeId> holding = StorageHosts.ids(holders);
-    return IntStream.range(0, row.members().size())
+    return IntStream.range(0, volume.members().size())
             .filter(index ->
-                stripe.shardBytes(index) == 0 || holding.contains(row.members().get(index)))
+                stripe.shardBytes(index) == 0 || holding.contains(volume.members().get(index)))
             .count()
         >= policy.needed();
   }
 
   /// Whether the volume is known to have no referenced chunks.
-  boolean unused() {
-    return count.filter(known -> known.named() == 0).isPresent();
+  boolean isUnused() {
+    return census.filter(result -> result.referenced() == 0).isPresent();
   }
 
   /// Returns the policy that the volume's versions require. If meeting it would need a conversion
   /// between replication and erasure coding, this returns the volume's current policy instead.
-  StoragePolicy demanded(StorageHosts hosts) {
-    return conversion(hosts).isPresent() ? row.policy() : wanted(hosts);
+  StoragePolicy demandedPolicy(StorageHosts hosts) {
+    return conversionTarget(hosts).isPresent() ? volume.policy() : strictestPolicy(hosts);
   }
 
   /// Returns the policy to convert the volume to, if meeting it requires splitting chunks into
   /// stripes or reassembling them.
-  Optional<StoragePolicy> conversion(StorageHosts hosts) {
-    StoragePolicy targetPolicy = wanted(hosts);
-    return StoragePolicy.needsConversion(row.policy(), targetPolicy)
+  Optional<StoragePolicy> conversionTarget(StorageHosts hosts) {
+    StoragePolicy targetPolicy = strictestPolicy(hosts);
+    return StoragePolicy.needsConversion(volume.policy(), targetPolicy)
         ? Optional.of(targetPolicy)
         : Optional.empty();
   }
 
   /// Returns the policies whose versions must be moved out of the volume, because other versions
   /// need its current form.
-  Set<StoragePolicy> displaced(StorageHosts hosts) {
-    return conversion(hosts).isPresent()
+  Set<StoragePolicy> displacedPolicies(StorageHosts hosts) {
+    return conversionTarget(hosts).isPresent()
         ? Set.of()
         : demand.userBucketPolicies().stream()
-            .filter(policy -> StoragePolicy.needsConversion(row.policy(), policy))
+            .filter(policy -> StoragePolicy.needsConversion(volume.policy(), policy))
             .collect(Collectors.toSet());
   }
 
   /// Returns the most demanding policy among the volume's versions: the one with the most copies
   /// or, if all are erasure codes, the most parity.
-  private StoragePolicy wanted(StorageHosts hosts) {
+  private StoragePolicy strictestPolicy(StorageHosts hosts) {
     return demand.policies().stream()
         .max(
             Comparator.comparing(
                     (StoragePolicy policy) -> !(policy instanceof StoragePolicy.Erasure))
-                .thenComparingInt(policy -> hosts.target(policy) - policy.needed())
-                .thenComparing(row.policy()::equals)
+                .thenComparingInt(policy -> hosts.targetCopies(policy) - policy.needed())
+                .thenComparing(volume.policy()::equals)
                 .thenComparing(StoragePolicy::toString))
-        .orElse(row.policy());
+        .orElse(volume.policy());
   }
 
   /// Returns the policy to apply now. Redundancy is lowered only once no version that was promised
   /// more can still be committed to the volume.
-  StoragePolicy policy(StorageHosts hosts) {
-    StoragePolicy demanded = demanded(hosts);
-    boolean lower = hosts.target(demanded) < hosts.target(row.policy());
-    return !lower || demand.settledEpoch().equals(OptionalLong.of(row.epoch()))
+  StoragePolicy policyToApply(StorageHosts hosts) {
+    StoragePolicy demanded = demandedPolicy(hosts);
+    boolean lower = hosts.targetCopies(demanded) < hosts.targetCopies(volume.policy());
+    return !lower || demand.settledEpoch().equals(OptionalLong.of(volume.epoch()))
         ? demanded
-        : row.policy();
+        : volume.policy();
   }
 
   /// Returns how far the volume falls short of a policy's copies, if at all. As with a write, a
   /// member that is temporarily unavailable doesn't count.
   Optional<Shortfall> shortfall(StoragePolicy targetPolicy, StorageHosts hosts) {
     boolean shards = targetPolicy instanceof StoragePolicy.Erasure;
-    if (StoragePolicy.needsConversion(row.policy(), targetPolicy)) {
+    if (StoragePolicy.needsConversion(volume.policy(), targetPolicy)) {
       return Optional.of(
-          new Shortfall(0, hosts.target(targetPolicy), "it is stored as " + row.policy(), shards));
+          new Shortfall(
+              0, hosts.targetCopies(targetPolicy), "it is stored as " + volume.policy(), shards));
     }
-    List<StorageHost> isGoodCopy = new ArrayList<>();
+    List<StorageHost> goodMembers = new ArrayList<>();
     String reason = "the source has only these copies, and repair will add the rest";
-    for (StorageHost member : hosts.members(row)) {
-      if (member.lost() || member.presence() == StorageHost.Presence.AWAY) {
+    for (StorageHost member : hosts.members(volume)) {
+      if (member.lostOrGone() || member.presence() == StorageHost.Presence.AWAY) {
         reason = member.unwritableReason();
       } else if (missingChunkCount(member) <= unreadableCount()) {
-        isGoodCopy.add(member);
+        goodMembers.add(member);
       }
     }
-    int copies = hosts.copies(targetPolicy, isGoodCopy);
-    return copies < hosts.target(targetPolicy)
-        ? Optional.of(new Shortfall(copies, hosts.target(targetPolicy), reason, shards))
+    int copies = hosts.copies(targetPolicy, goodMembers);
+    return copies < hosts.targetCopies(targetPolicy)
+        ? Optional.of(new Shortfall(copies, hosts.targetCopies(targetPolicy), reason, shards))
         : Optional.empty();
   }
 }

@@ -71,11 +71,11 @@ final class VolumeTable {
   }
 
   /// Notifies the watchers that a volume has changed. Call it after making the change.
-  void touch(VolumeId id) {
+  void markChanged(VolumeId id) {
     watchers.forEach(changes -> changes.ids.add(id));
   }
 
-  void touchAll() {
+  void markAllChanged() {
     watchers.forEach(changes -> changes.all.set(true));
   }
 
@@ -92,20 +92,20 @@ final class VolumeTable {
   }
 
   private synchronized void cacheRow(Volume row) {
-    VolumeStatus known = volumes.get(row.id());
-    if (known != null && (known.row().epoch() > row.epoch() || known.row().equals(row))) {
+    VolumeStatus cached = volumes.get(row.id());
+    if (cached != null && (cached.volume().epoch() > row.epoch() || cached.volume().equals(row))) {
       return;
     }
     row.members().forEach(node -> idsOf(node).add(row.id()));
-    if (known == null) {
+    if (cached == null) {
       volumes.put(row.id(), new VolumeStatus(row, Optional.empty(), RedundancyDemand.UNKNOWN));
     } else {
-      volumes.put(row.id(), new VolumeStatus(row, known.count(), known.demand()));
-      known.row().members().stream()
+      volumes.put(row.id(), new VolumeStatus(row, cached.census(), cached.demand()));
+      cached.volume().members().stream()
           .filter(node -> !row.members().contains(node))
           .forEach(node -> idsOf(node).remove(row.id()));
     }
-    touch(row.id());
+    markChanged(row.id());
   }
 
   private Set<VolumeId> idsOf(NodeId node) {
@@ -123,8 +123,8 @@ final class VolumeTable {
   }
 
   /// The volumes of which a node is a member. The stream is lazy.
-  Stream<VolumeStatus> of(NodeId node) {
-    return lookUp(idsOf(node)).filter(status -> status.row().members().contains(node));
+  Stream<VolumeStatus> volumesOn(NodeId node) {
+    return lookUp(idsOf(node)).filter(status -> status.volume().members().contains(node));
   }
 
   private Stream<VolumeStatus> lookUp(Collection<VolumeId> ids) {
@@ -151,11 +151,11 @@ final class VolumeTable {
   }
 
   boolean isCurrent(Volume row) {
-    return find(row.id()).filter(status -> status.row().equals(row)).isPresent();
+    return find(row.id()).filter(status -> status.volume().equals(row)).isPresent();
   }
 
   Volume create(StoragePolicy policy, List<NodeId> members) {
-    return changed(execute(new CatalogCommand.CreateVolume(policy, members)));
+    return cacheAndLog(execute(new CatalogCommand.CreateVolume(policy, members)));
   }
 
   /// Replaces a volume's row with its row for the next epoch.
@@ -163,13 +163,13 @@ final class VolumeTable {
   /// @throws MillraceException PRECONDITION_FAILED if the row has changed in the meantime
   Volume change(Volume next) {
     execute(new CatalogCommand.ChangeVolume(next));
-    return changed(next);
+    return cacheAndLog(next);
   }
 
   /// Replaces a row, and raises its epoch above any that a node has seen. Nodes can be ahead of the
   /// catalog if it was restored.
   Volume advance(Volume next, StorageHosts hosts) {
-    long highestEpochAtNodes = hosts.epoch(next.id());
+    long highestEpochAtNodes = hosts.highestEpoch(next.id());
     Volume row = change(next);
     while (row.epoch() <= highestEpochAtNodes) {
       row = change(row.next(row.state(), row.members()));
@@ -186,7 +186,7 @@ final class VolumeTable {
     }
   }
 
-  private Volume changed(Volume row) {
+  private Volume cacheAndLog(Volume row) {
     cacheRow(row);
     LOG.info(
         "event=volume-set volume={} state={} epoch={} policy={} members={}",
@@ -202,22 +202,22 @@ final class VolumeTable {
   void recordCensus(VolumeId id, CensusResult count) {
     update(
         id,
-        known ->
-            known.row().epoch() == count.epoch()
-                ? new VolumeStatus(known.row(), Optional.of(count), known.demand())
-                : known);
+        cached ->
+            cached.volume().epoch() == count.epoch()
+                ? new VolumeStatus(cached.volume(), Optional.of(count), cached.demand())
+                : cached);
   }
 
   void recordDemand(VolumeId id, RedundancyDemand demand) {
-    update(id, known -> new VolumeStatus(known.row(), known.count(), demand));
+    update(id, cached -> new VolumeStatus(cached.volume(), cached.census(), demand));
   }
 
   private synchronized void update(VolumeId id, UnaryOperator<VolumeStatus> change) {
-    VolumeStatus known = volumes.get(id);
-    VolumeStatus next = known == null ? null : change.apply(known);
-    if (next != null && !next.equals(known)) {
+    VolumeStatus cached = volumes.get(id);
+    VolumeStatus next = cached == null ? null : change.apply(cached);
+    if (next != null && !next.equals(cached)) {
       volumes.put(id, next);
-      touch(id);
+      markChanged(id);
     }
   }
 
@@ -231,7 +231,7 @@ final class VolumeTable {
 
   void release(VolumeId id) {
     claimed.remove(id);
-    touch(id);
+    markChanged(id);
   }
 
   boolean isClaimed(VolumeId id) {

@@ -56,9 +56,9 @@ final class VolumeView<T> {
     StorageHosts hosts = storage.hosts();
     boolean differs = false;
     for (VolumeStatus status : changed) {
-      T now = function.apply(status, hosts).orElse(null);
-      T before = now == null ? values.remove(status.id()) : values.put(status.id(), now);
-      differs |= !Objects.equals(before, now);
+      T current = function.apply(status, hosts).orElse(null);
+      T before = current == null ? values.remove(status.id()) : values.put(status.id(), current);
+      differs |= !Objects.equals(before, current);
     }
     if (differs) {
       snapshot = Collections.unmodifiableMap(new TreeMap<>(values));

@@ -32,11 +32,11 @@ final class VolumeWorklist {
   /// Returns the volumes for the next step, in id order. Fetch the [StorageHosts] after this call,
   /// not before.
   ///
-  /// @param also volumes to include whether or not they have changed
-  List<VolumeStatus> next(List<VolumeId> also) {
+  /// @param extraVolumes volumes to include whether or not they have changed
+  List<VolumeStatus> next(List<VolumeId> extraVolumes) {
     storage.noteChanges();
     Set<VolumeId> ids = new TreeSet<>(changes.take());
-    ids.addAll(also);
+    ids.addAll(extraVolumes);
     ids.forEach(deferred::remove);
     for (int i = 0; i < VOLUMES_PER_STEP && !deferred.isEmpty(); i++) {
       ids.add(deferred.removeFirst());

@@ -86,7 +86,7 @@ final class NetworkLinkProbeTest implements Peers {
       clock.advanceMillis(500);
       probe.step();
     }
-    return probe.slowLine();
+    return probe.slowLinkBytesPerSecond();
   }
 
   @Test
@@ -110,7 +110,7 @@ final class NetworkLinkProbeTest implements Peers {
       clock.advanceMillis(500);
       probe.step();
     }
-    assertThat(probe.slowLine()).hasValue(50_000);
+    assertThat(probe.slowLinkBytesPerSecond()).hasValue(50_000);
     assertThat(clock.currentMillis()).isLessThan(15_000);
   }
 

@@ -107,7 +107,7 @@ final class SlowLinkBlameTest {
     for (int step = 0; step < 5; step++) {
       pcs.values().forEach(pc -> pc.probe.step());
     }
-    return pcs.values().stream().map(pc -> pc.probe.slowLine().isPresent()).toList();
+    return pcs.values().stream().map(pc -> pc.probe.slowLinkBytesPerSecond().isPresent()).toList();
   }
 
   /// A letter is a machine with a slow `u`pload, a slow `d`ownload, or `b`oth.

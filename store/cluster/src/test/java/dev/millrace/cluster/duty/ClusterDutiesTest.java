@@ -57,7 +57,7 @@ final class ClusterDutiesTest {
 
   private DutyHealth poll() {
     reports.polls().values().forEach(Runnable::run);
-    return new DutyHealth(reports.lastHeard(ofLeader));
+    return new DutyHealth(reports.lastKnownStates(ofLeader));
   }
 
   @Test
@@ -76,7 +76,7 @@ final class ClusterDutiesTest {
     ofStorage.runOnce(Duty.COMPACTION, () -> {});
     assertThat(poll().problems()).hasSize(1);
     var nextLeader = new ClusterDuties(leader, leader);
-    assertThat(new DutyHealth(nextLeader.lastHeard(ofLeader)).alerts(told)).isEqualTo(told);
+    assertThat(new DutyHealth(nextLeader.lastKnownStates(ofLeader)).alerts(told)).isEqualTo(told);
 
     cluster.heal(storage.self());
     assertThat(poll().problems()).isEmpty();

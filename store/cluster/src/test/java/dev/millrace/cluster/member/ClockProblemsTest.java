@@ -49,8 +49,8 @@ final class ClockProblemsTest {
 
   @Test
   void aCatalogTimeInTheFutureIsAReminder() {
-    assertThat(ClockProblems.ofStore(new SettableClock(NOW), NOW, true)).isEmpty();
-    assertThat(ClockProblems.ofStore(new SettableClock(0), NOW, true))
+    assertThat(ClockProblems.ofClockJumps(new SettableClock(NOW), NOW, true)).isEmpty();
+    assertThat(ClockProblems.ofClockJumps(new SettableClock(0), NOW, true))
         .singleElement()
         .matches(Problem::reminder)
         .extracting(Problem::what)
@@ -60,7 +60,7 @@ final class ClockProblemsTest {
 
   @Test
   void aFutureTimeThatStillEndsLocksIsNotHealthy() {
-    assertThat(ClockProblems.ofStore(new SettableClock(0), NOW, false))
+    assertThat(ClockProblems.ofClockJumps(new SettableClock(0), NOW, false))
         .singleElement()
         .matches(it -> !it.reminder() && it.remedy().contains("upgrade finish"));
   }

@@ -33,7 +33,7 @@ final class ClockVoteTest {
       ClockVote vote = vote(errors.length, errors);
       assertThat(vote.confirmed()).isTrue();
       assertThat(vote.millis()).isBetween(NOW - 1000, NOW + 1000);
-      assertThat(vote.correct(NOW + YEAR, 5_000_000)).isEqualTo(vote.millis() + 5);
+      assertThat(vote.correctedMillis(NOW + YEAR, 5_000_000)).isEqualTo(vote.millis() + 5);
     }
   }
 

@@ -30,11 +30,12 @@ final class DiskProbeTest {
 
     syncs.add(() -> {
       clock.advanceMillis(DiskProbe.HUNG_AFTER.toMillis());
-      assertThat(probe.homeHangs()).isTrue();
-      assertThat(probe.addTo(Map.of())).containsEntry(folder.toString(), DiskProbe.HUNG_AFTER);
+      assertThat(probe.dataDirectoryIsHung()).isTrue();
+      assertThat(probe.withProbedSlowDisk(Map.of()))
+          .containsEntry(folder.toString(), DiskProbe.HUNG_AFTER);
     });
     probe.step();
     assertThat(syncs).isEmpty();
-    assertThat(probe.homeHangs()).isFalse();
+    assertThat(probe.dataDirectoryIsHung()).isFalse();
   }
 }

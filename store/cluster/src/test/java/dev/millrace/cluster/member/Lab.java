@@ -99,7 +99,8 @@ final class Lab implements AutoCloseable {
   /// The first master, leading and open.
   Node found() {
     Node node = home();
-    Enrollment.found(node.settings(), CLUSTER, lineage, Set.of(Role.MASTER), TestKeys.ring(), node);
+    Enrollment.createCluster(
+        node.settings(), CLUSTER, lineage, Set.of(Role.MASTER), TestKeys.ring(), node);
     return node.start().lead().awaitOpen();
   }
 
@@ -208,7 +209,7 @@ final class Lab implements AutoCloseable {
     }
 
     String token(Role role) {
-      return controller().create(Set.of(role), 1, Duration.ofHours(3));
+      return controller().createJoinToken(Set.of(role), 1, Duration.ofHours(3));
     }
 
     /// Another node, as this node's map has it.

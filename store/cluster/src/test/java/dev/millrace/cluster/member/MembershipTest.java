@@ -103,7 +103,7 @@ final class MembershipTest {
 
   private static boolean accepts(PeerTrust trust, Node other) {
     try {
-      trust.checkClientTrusted(other.membership().ownKey().getCertificateChain("own"), "EC");
+      trust.checkClientTrusted(other.membership().tlsKey().getCertificateChain("own"), "EC");
       return true;
     } catch (CertificateException _) {
       return false;
@@ -217,7 +217,7 @@ final class MembershipTest {
   @Test
   void aNodeOfAnotherClusterCannotJoin() {
     Node other = lab.home();
-    Enrollment.found(
+    Enrollment.createCluster(
         other.settings(),
         new ClusterId(new Id128(8, 8)),
         1,
@@ -227,7 +227,7 @@ final class MembershipTest {
 
     assertThatThrownBy(() -> other.join(first.token(Role.STORAGE)))
         .hasMessageContaining("this home belongs to cluster");
-    assertThat(first.controller().list()).hasSize(1);
+    assertThat(first.controller().joinTokens()).hasSize(1);
   }
 
   @Test
@@ -415,14 +415,14 @@ final class MembershipTest {
     first.lead();
     assertThat(trusts(first, root, node.awaitOpen())).isTrue();
 
-    Credential ofNode = node.membership().ownKey().newest();
-    Credential ofMaster = first.awaitOpen().membership().ownKey().newest();
+    Credential ofNode = node.membership().tlsKey().newest();
+    Credential ofMaster = first.awaitOpen().membership().tlsKey().newest();
     lab.shiftMillis.addAndGet(Duration.ofHours(13).toMillis());
     await(
         "both are renewed",
         () ->
-            !node.membership().ownKey().newest().equals(ofNode)
-                && !first.membership().ownKey().newest().equals(ofMaster));
+            !node.membership().tlsKey().newest().equals(ofNode)
+                && !first.membership().tlsKey().newest().equals(ofMaster));
     assertThat(trusts(node, node.membership().mastersAuthority(), first)).isTrue();
   }
 
@@ -463,7 +463,7 @@ final class MembershipTest {
         () ->
             late.membership().map().lineage() == 2 && first.sees(late).liveness() == Liveness.OPEN);
     assertThatThrownBy(stolen.start()::awaitOpen).hasMessageContaining("it was removed");
-    assertThat(first.controller().list()).isEmpty();
+    assertThat(first.controller().joinTokens()).isEmpty();
   }
 
   @Test
@@ -501,7 +501,7 @@ final class MembershipTest {
       assertThatThrownBy(() -> carrier.apply(Message.of(MessageType.HELLO, Bytes.EMPTY)))
           .hasMessageContaining("damaged");
       Hello.Welcome welcome = Hello.EXCHANGE.call(hello, carrier);
-      messenger.granted(welcome.generation());
+      messenger.assignGeneration(welcome.generation());
       SecretKey key =
           HeartbeatSessionKey.derive(welcome.secret(), ready.salt(), node.id, welcome.generation());
       // A delayed HELLO arrives before the READY, which has no key id, as in release 0.5.
@@ -558,7 +558,7 @@ final class MembershipTest {
     }
 
     @Override
-    public Optional<Identity> withKey(Bytes curveKey) {
+    public Optional<Identity> findByCurveKey(Bytes curveKey) {
       return Optional.empty();
     }
 

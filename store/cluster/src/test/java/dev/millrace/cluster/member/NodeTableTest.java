@@ -107,11 +107,11 @@ final class NodeTableTest {
     NODES.forEach(node -> table.add(node, OPEN));
     run(5, () -> NODES.subList(2, 4).forEach(table::recordResponse));
     run(600, () -> table.recordResponse(NODES.getLast()));
-    assertThat(table.vanishedTogether(NODES)).isTrue();
+    assertThat(table.majorityLostTogether(NODES)).isTrue();
 
     run(1, () -> table.recordResponse(NODE));
-    assertThat(table.vanishedTogether(NODES)).as("half of them").isFalse();
+    assertThat(table.majorityLostTogether(NODES)).as("half of them").isFalse();
     run(20, () -> table.recordResponse(NODES.getLast()));
-    assertThat(table.vanishedTogether(NODES)).as("the third much later").isFalse();
+    assertThat(table.majorityLostTogether(NODES)).as("the third much later").isFalse();
   }
 }

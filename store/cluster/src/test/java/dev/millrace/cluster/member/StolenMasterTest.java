@@ -54,7 +54,7 @@ final class StolenMasterTest {
   void afterItsRemovalNoPortTakesItUnderAnyName() throws CertificateException {
     Node stolen = lab.join(leader, Role.MASTER);
     Lab.await("it is a master", stolen.membership()::isMaster);
-    Credential own = stolen.membership().ownKey().newest();
+    Credential own = stolen.membership().tlsKey().newest();
     ClusterSecrets secrets =
         ClusterSecrets.encryptedBy(TestKeys.ring())
             .read(stolen.membership().sessionListener().secrets().toArray());
@@ -72,7 +72,7 @@ final class StolenMasterTest {
     Membership view = leader.membership();
     leader.procedures().serve(ECHO, (_, request) -> request);
     try (DataConnections connections =
-            new DataConnections(view, view.ownKey(), view.root(), leader);
+            new DataConnections(view, view.tlsKey(), view.root(), leader);
         DataPort port =
             new DataPort(
                 leader.addresses.host(),
@@ -139,7 +139,7 @@ final class StolenMasterTest {
   @Test
   void aNewKeyRevokesTheJoinTokensAndOutlivesItsLeader() {
     String token = leader.token(Role.MASTER);
-    assertThat(leader.controller().keyInUse()).isEqualTo(TestKeys.ring().mark());
+    assertThat(leader.controller().keyInUse()).isEqualTo(TestKeys.ring().currentFingerprint());
     KeyFingerprint key = new KeyFingerprint(2, Entropy.secret());
     leader.controller().useKey(key);
     assertThat(leader.stop().start().membership().map().masterKey()).isEqualTo(2);

@@ -31,8 +31,8 @@ final class ChunkReplacementBarrierTest {
 
   @Test
   void nothingIsReplacedWhileAMasterIsSilent() {
-    assertThat(with(() -> status(false, 0)).allowed()).isFalse();
-    assertThat(with(() -> status(true, 0)).allowed()).isTrue();
+    assertThat(with(() -> status(false, 0)).mayReplaceChunks()).isFalse();
+    assertThat(with(() -> status(true, 0)).mayReplaceChunks()).isTrue();
   }
 
   @Test

@@ -83,9 +83,13 @@ final class LedgerTest {
       world.nodes.node(node).rot(lost);
       world.nodes.node(node).scrub();
     }
-    assertThat(world.controller.report(true).redundancy().lost()).isEqualTo(1);
+    assertThat(world.controller.reportFailure(true).redundancy().lost()).isEqualTo(1);
     assertThat(world.controller.losses().anyMayBeLost()).isTrue();
-    assertThat(world.controller.losses().among(List.of(new Extent(lost, 10), new Extent(good, 10))))
+    assertThat(
+            world
+                .controller
+                .losses()
+                .lostAmong(List.of(new Extent(lost, 10), new Extent(good, 10))))
         .containsExactly(lost);
     assertThat(world.controller.hasAllCopies(World.content(lost), StoragePolicy.AUTO)).isFalse();
     assertThat(world.controller.problems())
@@ -94,7 +98,7 @@ final class LedgerTest {
     world.reports =
         (_, real) ->
             new Inventory(real.revision(), List.of(DiskInfo.absentAt("/mnt/b")), real.volumes(), 0);
-    assertThat(world.controller.report(true).problems())
+    assertThat(world.controller.reportFailure(true).problems())
         .anyMatch(problem ->
             problem.what().equals("disk /mnt/b of node " + World.id(2).brief() + " is absent"))
         .noneMatch(problem -> problem.remedy().contains("delete"));
@@ -111,7 +115,7 @@ final class LedgerTest {
   private List<Problem> heapProblems(int percent) {
     world.reports =
         (_, real) -> new Inventory(real.revision(), real.disks(), real.volumes(), percent);
-    return world.controller.report(true).problems().stream()
+    return world.controller.reportFailure(true).problems().stream()
         .filter(problem -> problem.remedy().contains("-Xmx"))
         .toList();
   }

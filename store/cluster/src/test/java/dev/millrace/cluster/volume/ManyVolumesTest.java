@@ -47,7 +47,7 @@ final class ManyVolumesTest {
     long before = world.controller.visits();
     world.run(1);
     var _ = world.controller.problems();
-    var _ = world.controller.displaced();
+    var _ = world.controller.displacedPolicies();
     var _ = world.controller.losses().anyMayBeLost();
     return world.controller.visits() - before;
   }

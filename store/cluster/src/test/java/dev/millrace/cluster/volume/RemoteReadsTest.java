@@ -24,7 +24,7 @@ final class RemoteReadsTest {
     world.setRoles(World.id(2), Set.of(Role.WORKER));
     world.set(2, liveness);
     return new RemoteReads(world, new SilentPeers(), () -> FeatureFormat.INDEXES)
-        .among(List.of(CHUNK));
+        .neededAmong(List.of(CHUNK));
   }
 
   @Test

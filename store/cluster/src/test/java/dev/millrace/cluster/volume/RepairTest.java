@@ -89,8 +89,8 @@ final class RepairTest {
     World home = new World("a", 1);
     home.policy(World.BUCKET, "replicated(1)");
     ChunkId chunk = home.put();
-    assertThat(AutoPolicy.adopt(home.catalog)).containsExactly(World.BUCKET);
-    assertThat(AutoPolicy.adopt(home.catalog)).isEmpty();
+    assertThat(AutoPolicy.applyToSingleCopyBuckets(home.catalog)).containsExactly(World.BUCKET);
+    assertThat(AutoPolicy.applyToSingleCopyBuckets(home.catalog)).isEmpty();
     for (int machines = 2; machines <= 4; machines++) {
       home.join((char) ('a' + machines));
       home.run(5);
@@ -192,7 +192,7 @@ final class RepairTest {
     VolumeLease lease = world.lease();
     ChunkId chunk = world.write(lease);
     world.commit(chunk);
-    world.controller.report(lease, World.id(1), ErrorCode.VOLUME_FULL);
+    world.controller.reportFailure(lease, World.id(1), ErrorCode.VOLUME_FULL);
     return chunk;
   }
 

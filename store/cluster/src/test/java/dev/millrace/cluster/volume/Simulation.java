@@ -204,7 +204,7 @@ final class Simulation implements World.Wire {
         uploads.add(upload);
       }
     } catch (MillraceException e) {
-      alone("leases", () -> world.controller.report(upload.lease(), member, e.code()));
+      alone("leases", () -> world.controller.reportFailure(upload.lease(), member, e.code()));
     }
   }
 

@@ -76,8 +76,8 @@ final class StripeTest {
     List.of(0, 1, 2).forEach(position -> world.set(member(chunk, position), Liveness.LOST));
     world.run(2);
     assertLedger(1, 1, 0);
-    assertThat(world.controller.losses().affect(World.content(chunk, 10))).isFalse();
-    assertThat(world.controller.losses().affect(World.content(chunk))).isTrue();
+    assertThat(world.controller.losses().anyLostIn(World.content(chunk, 10))).isFalse();
+    assertThat(world.controller.losses().anyLostIn(World.content(chunk))).isTrue();
   }
 
   @Test
@@ -304,7 +304,7 @@ final class StripeTest {
         .extracting(Problem::what)
         .asString()
         .contains("1 version, still to be moved out");
-    assertThat(world.controller.displaced())
+    assertThat(world.controller.displacedPolicies())
         .isEqualTo(Map.of(own.volume(), Set.of(StoragePolicy.parse("erasure(2,2)"))));
     world.destroy(others);
     world.run(20);
@@ -323,13 +323,13 @@ final class StripeTest {
     world.policy(World.BUCKET, "auto");
     world.run(20);
     assertSound(own, "erasure(2,2)");
-    assertThat(world.controller.displaced())
+    assertThat(world.controller.displacedPolicies())
         .isEqualTo(Map.of(own.volume(), Set.of(StoragePolicy.AUTO)));
 
     world.destroy(others);
     world.run(20);
     assertSound(own, "auto");
-    assertThat(world.controller.displaced()).isEmpty();
+    assertThat(world.controller.displacedPolicies()).isEmpty();
   }
 
   @Test

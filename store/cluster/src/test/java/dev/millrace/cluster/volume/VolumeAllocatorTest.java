@@ -204,9 +204,9 @@ final class VolumeAllocatorTest {
     World world = new World("abc", 1);
     VolumeLease lease = world.lease();
     ChunkId chunk = world.write(lease);
-    world.controller.report(lease, World.id(1), ErrorCode.TIMEOUT);
+    world.controller.reportFailure(lease, World.id(1), ErrorCode.TIMEOUT);
     assertThat(world.row(chunk).state()).isEqualTo(Volume.State.OPEN);
-    world.controller.report(lease, World.id(1), ErrorCode.TIMEOUT);
+    world.controller.reportFailure(lease, World.id(1), ErrorCode.TIMEOUT);
     assertThat(world.row(chunk).state()).isEqualTo(Volume.State.CLOSED);
     world.wire =
         World.before(what -> {
@@ -219,7 +219,7 @@ final class VolumeAllocatorTest {
     world.run(3);
     assertRefused(ErrorCode.STALE_EPOCH, "", () -> world.write(lease));
     assertThat(world.put().volume()).isEqualTo(chunk.volume());
-    world.controller.report(lease, World.id(1), ErrorCode.STALE_EPOCH);
+    world.controller.reportFailure(lease, World.id(1), ErrorCode.STALE_EPOCH);
     assertThat(world.row(chunk).state()).isEqualTo(Volume.State.OPEN);
   }
 
@@ -227,7 +227,7 @@ final class VolumeAllocatorTest {
   void aFullVolumeIsSealedAndANewLeaderGoesOnWithTheNext() {
     World world = new World("abc", 1);
     VolumeLease lease = world.lease();
-    world.controller.report(lease, World.id(1), ErrorCode.VOLUME_FULL);
+    world.controller.reportFailure(lease, World.id(1), ErrorCode.VOLUME_FULL);
     world.put();
     world.elect();
     world.run(1);

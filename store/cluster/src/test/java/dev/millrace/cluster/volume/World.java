@@ -223,7 +223,7 @@ final class World implements MemberRegistry {
         .put(
             SampleChunks.context(row.epoch()),
             row.policy() instanceof StoragePolicy.Erasure policy
-                ? StripeCoder.cut(whole, policy).get(row.members().indexOf(member))
+                ? StripeCoder.split(whole, policy).get(row.members().indexOf(member))
                 : whole);
   }
 
@@ -338,7 +338,7 @@ final class World implements MemberRegistry {
     EncryptedChunk whole = SampleChunks.of(chunk, CHUNK_BYTES);
     List<EncryptedChunk> expected =
         row.policy() instanceof StoragePolicy.Erasure policy
-            ? StripeCoder.cut(whole, policy)
+            ? StripeCoder.split(whole, policy)
             : Collections.nCopies(places.size(), whole);
     for (int i = 0; i < places.size(); i++) {
       EncryptedChunk found =
@@ -362,7 +362,7 @@ final class World implements MemberRegistry {
   }
 
   @Override
-  public boolean networkFault() {
+  public boolean suspectsNetworkFault() {
     return networkFault;
   }
 

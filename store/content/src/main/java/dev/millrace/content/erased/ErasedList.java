@@ -147,9 +147,9 @@ public final class ErasedList {
   /// Returns the erasures that `older` lacks. Apply only these to the catalog that `older` came
   /// from, so that a wrong clock can't make a name's mark cover a file that was stored after the
   /// erasure.
-  public ErasedList since(ErasedList older) {
+  public ErasedList notIn(ErasedList older) {
     Map<Id128, Long> later = new HashMap<>(marks);
-    later.entrySet().removeIf(mark -> older.has(mark.getKey(), mark.getValue()));
+    later.entrySet().removeIf(mark -> older.hasMarkAtOrAfter(mark.getKey(), mark.getValue()));
     return new ErasedList(later);
   }
 
@@ -160,7 +160,7 @@ public final class ErasedList {
 
   /// Returns the erasures that also removed mixed results, which were derived from other files as
   /// well.
-  public ErasedList withMixed() {
+  public ErasedList onlyThoseRemovingMixedResults() {
     return withTimes(time -> marks.containsKey(ErasureHashes.withMixed(time)));
   }
 
@@ -194,7 +194,8 @@ public final class ErasedList {
             .filter(marks::containsKey)
             .isPresent()
         || (version.bucket().equals(BucketName.INPUTS)
-            && has(ErasureHashes.localInput(ContentTag.of(version)), version.storedMillis()))
+            && hasMarkAtOrAfter(
+                ErasureHashes.localInput(ContentTag.of(version)), version.storedMillis()))
         || marks.containsKey(ErasureHashes.storage(version, keys))
         || (isPart && marks.containsKey(ErasureHashes.parts(version, keys)))
         || isRebuiltResult(version);
@@ -214,32 +215,34 @@ public final class ErasedList {
   /// Whether a file that was stored under this name at the given time is covered by the erasure of
   /// that name or of a parent folder.
   public boolean coversName(KeyScope file, long millis) {
-    return file.withAncestors().stream().anyMatch(scope -> has(ErasureHashes.name(scope), millis))
+    return file.withAncestors().stream()
+            .anyMatch(scope -> hasMarkAtOrAfter(ErasureHashes.name(scope), millis))
         && !sparesName(file, millis);
   }
 
   /// Whether an erasure explicitly spared this version, and no erasure has destroyed it.
   public boolean exempts(StoredVersion version) {
-    Id128 own = ErasureHashes.version(version.id());
-    return !marks.containsKey(own)
-        && (marks.containsKey(ErasureHashes.exemption(own))
+    Id128 versionMark = ErasureHashes.version(version.id());
+    return !marks.containsKey(versionMark)
+        && (marks.containsKey(ErasureHashes.exemption(versionMark))
             || sparesName(KeyScope.of(version.bucket(), version.key()), version.storedMillis()));
   }
 
   /// Whether a version was spared or moved, so that the mark for its name doesn't apply to it.
-  public boolean isAnotherFile(VersionId id) {
-    Id128 own = ErasureHashes.version(id);
-    return !marks.containsKey(own)
-        && (marks.containsKey(ErasureHashes.exemption(own))
+  public boolean isExemptFromNameMark(VersionId id) {
+    Id128 versionMark = ErasureHashes.version(id);
+    return !marks.containsKey(versionMark)
+        && (marks.containsKey(ErasureHashes.exemption(versionMark))
             || marks.containsKey(ErasureHashes.moved(id)));
   }
 
   private boolean sparesName(KeyScope file, long millis) {
     return file.withAncestors().stream()
-        .anyMatch(scope -> has(ErasureHashes.exemption(ErasureHashes.name(scope)), millis));
+        .anyMatch(
+            scope -> hasMarkAtOrAfter(ErasureHashes.exemption(ErasureHashes.name(scope)), millis));
   }
 
-  private boolean has(Id128 mark, long millis) {
+  private boolean hasMarkAtOrAfter(Id128 mark, long millis) {
     return marks.getOrDefault(mark, Long.MIN_VALUE) >= millis;
   }
 }

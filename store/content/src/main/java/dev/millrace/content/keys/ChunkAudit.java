@@ -68,7 +68,7 @@ final class ChunkAudit {
 
   private List<ChunkInfo> stat(String what, List<ChunkId> chunks) {
     try {
-      return transfers.require(chunks);
+      return transfers.requireChunks(chunks);
     } catch (MillraceException e) {
       throw e.code() == ErrorCode.CORRUPT_CATALOG
           ? refusal(what, "it names a volume that does not exist")
@@ -78,7 +78,7 @@ final class ChunkAudit {
 
   /// Returns the chunks that exist and whose header matches `headerFilter`.
   List<ChunkId> select(List<ChunkId> chunks, Predicate<RecoveryHeader> headerFilter) {
-    return transfers.find(chunks).stream()
+    return transfers.findChunks(chunks).stream()
         .filter(chunk -> header(chunk).filter(headerFilter).isPresent())
         .map(ChunkInfo::id)
         .toList();

@@ -119,15 +119,18 @@ public final class JobKeyServer implements Registration {
                 KeyCalls.VOLUME,
                 (_, number) -> catalog.query(new CatalogQuery.GetVolume(new VolumeId(number)))),
             procedures.serve(
-                KeyCalls.STORED, (_, version) -> JobSources.isStored(catalog, version) ? 1L : 0L),
-            procedures.serve(KeyCalls.INPUT, ofJob((job, input) -> source(input(job, input)))),
-            procedures.serve(KeyCalls.SHIPPED, ofJob((job, file) -> source(shipped(job, file)))),
+                KeyCalls.IS_STORED,
+                (_, version) -> JobSources.isStored(catalog, version) ? 1L : 0L),
+            procedures.serve(KeyCalls.INPUT, jobHandler((job, input) -> source(input(job, input)))),
+            procedures.serve(
+                KeyCalls.SHIPPED, jobHandler((job, file) -> source(shipped(job, file)))),
             procedures.serve(
                 KeyCalls.RESULTS,
-                ofJob((job, after) -> catalog.query(new CatalogQuery.GetTasks(job.id(), after)))),
+                jobHandler(
+                    (job, after) -> catalog.query(new CatalogQuery.GetTasks(job.id(), after)))),
             procedures.serve(
                 KeyCalls.LIST_BOUND,
-                ofJob((job, request) -> StepSnapshot.list(catalog, job, request))),
+                jobHandler((job, request) -> StepSnapshot.list(catalog, job, request))),
             procedures.serve(KeyCalls.BEGIN_LOG, this::beginLog),
             procedures.serve(KeyCalls.COMMIT_LOG, this::commitLog),
             procedures.serve(KeyCalls.DISCARD, this::discard));
@@ -145,10 +148,10 @@ public final class JobKeyServer implements Registration {
                     "node %s: it has no session with the leading master: see 'millrace nodes'"
                         .formatted(host.brief())));
     Job job = jobs.require(request.job());
-    Stream<WrappedKey> ofInputs =
+    Stream<WrappedKey> inputKeys =
         request.inputs().stream()
             .gather(Gatherers.mapConcurrent(CONCURRENT_QUERIES, input -> keyOf(job, input)));
-    Set<WrappedKey> wrappedKeys = new HashSet<>(ofInputs.toList());
+    Set<WrappedKey> wrappedKeys = new HashSet<>(inputKeys.toList());
     wrappedKeys.add(job.sessionKey());
     TaskKeys granted =
         grant(host, job.spec().outputBucket(), JobVersions.resultVersionId(job.id()), wrappedKeys);
@@ -159,7 +162,7 @@ public final class JobKeyServer implements Registration {
   /// the key in the catalog.
   private WrappedKey keyOf(Job job, KeyCalls.CarriedInput carried) {
     try {
-      if (!isSame(carried.key(), input(job, carried.input()).stored().key())) {
+      if (!isSameDataKey(carried.key(), input(job, carried.input()).stored().key())) {
         throw ChunkAudit.refusal(
             "job " + job.id(), "this is not the key of input " + carried.input());
       }
@@ -174,7 +177,7 @@ public final class JobKeyServer implements Registration {
 
   /// Whether two wrapped keys are the same data key. Their wrapped forms can differ after a master
   /// key rotation.
-  private boolean isSame(WrappedKey one, WrappedKey other) {
+  private boolean isSameDataKey(WrappedKey one, WrappedKey other) {
     return one.equals(other) || keys.unwrap(one).reveal().equals(keys.unwrap(other).reveal());
   }
 
@@ -197,7 +200,7 @@ public final class JobKeyServer implements Registration {
   }
 
   /// Creates a handler that serves only callers with a valid permit for a job that hasn't ended.
-  private <Q, A> Procedures.Handler<KeyCalls.Permitted<Q>, A> ofJob(
+  private <Q, A> Procedures.Handler<KeyCalls.Permitted<Q>, A> jobHandler(
       BiFunction<Job, Q, A> response) {
     return (caller, permitted) ->
         response.apply(jobOf(caller, permitted.permit()), permitted.request());
@@ -241,7 +244,7 @@ public final class JobKeyServer implements Registration {
       return JobSources.findFollowingMoves(catalog, file, JobSources::input);
     }
     if (WithFiles.include(job.spec().program(), file)) {
-      return JobSources.findFollowingMoves(catalog, file, JobSources::with);
+      return JobSources.findFollowingMoves(catalog, file, JobSources::withFile);
     }
     throw ChunkAudit.refusal("job " + job.id(), "this file was not shipped with it");
   }
@@ -283,9 +286,10 @@ public final class JobKeyServer implements Registration {
   /// reference them afterwards.
   private Done discard(NodeId caller, KeyCalls.Permitted<List<ChunkId>> permitted) {
     requireIssued(caller, permitted.permit());
-    List<ChunkId> own = audit.select(permitted.request(), permitted.permit()::covers);
-    if (!own.isEmpty()) {
-      transfers.delete(List.copyOf(catalog.execute(new CatalogCommand.CondemnChunks(own))));
+    List<ChunkId> permittedChunks = audit.select(permitted.request(), permitted.permit()::covers);
+    if (!permittedChunks.isEmpty()) {
+      transfers.delete(
+          List.copyOf(catalog.execute(new CatalogCommand.CondemnChunks(permittedChunks))));
     }
     return Done.DONE;
   }

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// and a worker may make a request for each of them. Thread-safe.
 final class OpenJobs {
   /// How long a row is cached, and therefore how long a job may still count as open after it ends.
-  static final Duration KEPT_FOR = Duration.ofSeconds(5);
+  static final Duration CACHE_DURATION = Duration.ofSeconds(5);
 
   private record Row(Job job, long readNanos) {}
 
@@ -66,6 +66,6 @@ final class OpenJobs {
   }
 
   private boolean isOld(Row row) {
-    return clock.nanoTime() - row.readNanos() >= KEPT_FOR.toNanos();
+    return clock.nanoTime() - row.readNanos() >= CACHE_DURATION.toNanos();
   }
 }

@@ -22,15 +22,15 @@ public record CachingChunks(ChunkService volumes, PartCache cache) implements Ch
 
   @Override
   public void put(ChunkContext context, EncryptedChunk chunk) {
-    withRoom(() -> volumes.put(context, chunk));
+    retryAfterEvicting(() -> volumes.put(context, chunk));
   }
 
   @Override
   public void putAll(ChunkContext context, ChunkBatch batch) {
-    withRoom(() -> volumes.putAll(context, batch));
+    retryAfterEvicting(() -> volumes.putAll(context, batch));
   }
 
-  private void withRoom(Runnable put) {
+  private void retryAfterEvicting(Runnable put) {
     try {
       put.run();
     } catch (MillraceException e) {

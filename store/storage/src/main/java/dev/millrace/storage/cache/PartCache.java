@@ -50,10 +50,10 @@ public final class PartCache {
 
   /// The disk space available to the cache.
   ///
-  /// @param mostBytes the limit on the total size of all parts
+  /// @param maxBytes the limit on the total size of all parts
   /// @param spareBytes the free space that isn't needed for anything else. Negative if space is
   ///   short
-  public record Capacity(long mostBytes, long spareBytes) {}
+  public record Capacity(long maxBytes, long spareBytes) {}
 
   private record CachedPart(Part part, int lengthBytes, int crc) {}
 
@@ -134,15 +134,16 @@ public final class PartCache {
 
   /// Fetches the missing parts. Stops when a new order arrives, so that the new order's deletions
   /// aren't delayed.
-  private void fill(StorageNodes nodes, Map<Key, Located> wanted, Order begun) throws IOException {
+  private void fill(StorageNodes nodes, Map<Key, Located> wanted, Order startingOrder)
+      throws IOException {
     Set<NodeId> failed = new HashSet<>();
     for (Located one : wanted.values()) {
       if (cachedParts.containsKey(new Key(one.part()))) {
         continue;
       }
-      if (order.sinceNanos() != begun.sinceNanos()
+      if (order.sinceNanos() != startingOrder.sinceNanos()
           || clock.nanoTime() - pausedUntilNanos < 0
-          || !hasRoom()) {
+          || !hasSpace()) {
         DutyRun.skipped();
         return;
       }
@@ -154,10 +155,10 @@ public final class PartCache {
     }
   }
 
-  private boolean hasRoom() {
+  private boolean hasSpace() {
     Capacity now = capacity.get();
     return now.spareBytes() >= PART_BYTES
-        && (cachedParts.size() + 1L) * PART_BYTES <= now.mostBytes();
+        && (cachedParts.size() + 1L) * PART_BYTES <= now.maxBytes();
   }
 
   private void fetch(StorageNodes nodes, Located wanted, Set<NodeId> failed) throws IOException {

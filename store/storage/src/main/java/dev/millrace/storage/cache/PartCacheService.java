@@ -42,17 +42,17 @@ public final class PartCacheService {
   }
 
   /// Wraps a chunk service so that its reads fall back to the cache.
-  public ChunkService with(ChunkService volumes) {
+  public ChunkService wrap(ChunkService volumes) {
     return new CachingChunks(volumes, cache);
   }
 
   /// Returns the space available to the cache. It leaves twice the disks' reserved space (headroom)
   /// free, so that the cache is emptied before a write is refused for lack of space.
   private PartCache.Capacity capacity() {
-    long headRoom =
+    long reservedBytes =
         disks.disks().stream().mapToLong(disk -> disk.info().headRoomBytes()).max().orElse(0);
     File home = folder.resolveSibling(".").toFile();
     return new PartCache.Capacity(
-        home.getTotalSpace() / PERCENT * percent, home.getUsableSpace() - 2 * headRoom);
+        home.getTotalSpace() / PERCENT * percent, home.getUsableSpace() - 2 * reservedBytes);
   }
 }

@@ -98,8 +98,8 @@ public final class GarbageCollector {
     long now = clock.nanoTime();
     List<ChunkId> old =
         page.stream().filter(chunk -> firstSeen.nanosSince(chunk, now) >= grace.toNanos()).toList();
-    Set<ChunkId> read = readers.among(old);
-    return old.stream().filter(chunk -> !read.contains(chunk)).toList();
+    Set<ChunkId> inUse = readers.neededAmong(old);
+    return old.stream().filter(chunk -> !inUse.contains(chunk)).toList();
   }
 
   private int free(List<ChunkId> chunks) {

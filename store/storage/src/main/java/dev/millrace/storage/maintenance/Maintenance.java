@@ -23,7 +23,7 @@ public final class Maintenance {
     return Registration.of(
         duties.start(Duty.MACHINE_GARBAGE, collector::collect),
         startCompaction(store, duties),
-        duties.start(Duty.ORPHANS, sweep::round),
+        duties.start(Duty.ORPHANS, sweep::sweepNextRound),
         duties.startEach(Duty.MACHINE_SCRUB, scrubber::rounds));
   }
 

@@ -26,17 +26,18 @@ public final class MemberRepair implements ChunkRepair {
   private static final Logger LOG = LoggerFactory.getLogger(MemberRepair.class);
 
   private final NodeId self;
-  private final Function<VolumeId, Optional<Volume>> rows;
+  private final Function<VolumeId, Optional<Volume>> volumeLookup;
   private final StorageNodes nodes;
 
   public MemberRepair(NodeId self, Catalog catalog, StorageNodes nodes) {
     this(self, volume -> catalog.query(new CatalogQuery.GetVolume(volume)), nodes);
   }
 
-  /// Creates a repair that looks up volumes with `rows`, for a node that has no catalog.
-  public MemberRepair(NodeId self, Function<VolumeId, Optional<Volume>> rows, StorageNodes nodes) {
+  /// Creates a repair that looks up volumes with `volumeLookup`, for a node that has no catalog.
+  public MemberRepair(
+      NodeId self, Function<VolumeId, Optional<Volume>> volumeLookup, StorageNodes nodes) {
     this.self = self;
-    this.rows = rows;
+    this.volumeLookup = volumeLookup;
     this.nodes = nodes;
   }
 
@@ -46,22 +47,22 @@ public final class MemberRepair implements ChunkRepair {
     if (chunk == null) {
       return Optional.empty();
     }
-    Optional<Volume> volume = rows.apply(Shard.owner(chunk.volume()));
+    Optional<Volume> volume = volumeLookup.apply(Shard.owner(chunk.volume()));
     if (Shard.in(chunk.volume()).isPresent()) {
-      return volume.flatMap(row -> decode(chunk, row));
+      return volume.flatMap(volumeRecord -> decode(chunk, volumeRecord));
     }
-    return volume.flatMap(row ->
-        row.members().stream()
+    return volume.flatMap(volumeRecord ->
+        volumeRecord.members().stream()
             .filter(member -> !member.equals(self))
-            .flatMap(member -> copy(ChunkContext.of(row.epoch()), chunk, member).stream())
+            .flatMap(member -> copy(ChunkContext.of(volumeRecord.epoch()), chunk, member).stream())
             .findFirst());
   }
 
-  private Optional<EncryptedChunk> decode(ChunkId shard, Volume row) {
+  private Optional<EncryptedChunk> decode(ChunkId shard, Volume volumeRecord) {
     try {
       return ChunkAssembly.rebuild(
           shard,
-          VolumePart.of(row).stream().filter(part -> !part.node().equals(self)).toList(),
+          VolumePart.of(volumeRecord).stream().filter(part -> !part.node().equals(self)).toList(),
           nodes);
     } catch (MillraceException e) {
       LOG.warn("event=repair-failed chunk={} reason=\"{}\"", shard, e.getMessage());

@@ -79,7 +79,7 @@ public final class OrphanSweep {
   }
 
   /// Creates a sweep that deletes unknown chunks immediately.
-  public static OrphanSweep atFirstSight(
+  public static OrphanSweep withoutGrace(
       SoleWriter proof, ChunkStore store, Catalog catalog, Clock clock) {
     return new OrphanSweep(store, catalog, Optional::empty, clock, Duration.ZERO, CHUNKS_PER_ROUND);
   }
@@ -105,7 +105,7 @@ public final class OrphanSweep {
   /// Sweeps the next group of volumes, or all volumes if the node has few chunks.
   ///
   /// @return the number of chunks deleted
-  public long round() {
+  public long sweepNextRound() {
     if (roundsLeft == 0) {
       roundsOfPass =
           Math.clamp(Math.ceilDiv(store.usage().chunks(), chunksPerRound), 1, MAX_ROUNDS);
@@ -162,15 +162,15 @@ public final class OrphanSweep {
     // that a chunk that is committed during these steps counts as known.
     long now = clock.nanoTime();
     Optional<Duration> oldest = oldestWriterAge.get();
-    Set<ChunkId> known = catalog.query(new CatalogQuery.KnownChunks(page));
+    Set<ChunkId> inCatalog = catalog.query(new CatalogQuery.KnownChunks(page));
     List<ChunkId> orphans =
         page.stream()
             .filter(chunk ->
-                !known.contains(chunk)
+                !inCatalog.contains(chunk)
                     && orphaned(Duration.ofNanos(firstSeen.nanosSince(chunk, now)), oldest, age)
                     && firstSeenWithoutWriter.nanosSince(chunk, now) >= commitGraceNanos)
             .toList();
-    if (orphans.isEmpty() || LongStepProtection.areRunning(catalog, clock)) {
+    if (orphans.isEmpty() || LongStepProtection.hasLongRunningSteps(catalog, clock)) {
       return 0;
     }
     Set<ChunkId> condemned = catalog.execute(new CatalogCommand.CondemnChunks(orphans));

@@ -53,7 +53,7 @@ final class ScrubTimes {
 
   /// Sorts the volumes by the time since their last scrub, longest first. A new volume counts as
   /// scrubbed now.
-  synchronized List<VolumeId> longestWaiting(Collection<VolumeId> volumes, long nowMillis) {
+  synchronized List<VolumeId> sortByLongestWait(Collection<VolumeId> volumes, long nowMillis) {
     for (VolumeId volume : volumes) {
       // Cap the time at now, or a time in the future would keep the volume from becoming due.
       millis.merge(volume, nowMillis, Math::min);
@@ -73,7 +73,7 @@ final class ScrubTimes {
     return nowMillis - millis.getOrDefault(volume, nowMillis);
   }
 
-  synchronized void scrubbed(VolumeId volume, long nowMillis) {
+  synchronized void recordScrub(VolumeId volume, long nowMillis) {
     millis.put(volume, nowMillis);
   }
 

@@ -108,7 +108,7 @@ public final class Scrubber {
 
     long lastSavedMillis = startMillis;
     long idleMillis = SURVEY_PAUSE.toMillis();
-    for (VolumeId volume : times.longestWaiting(ids(disk.volumes()), startMillis)) {
+    for (VolumeId volume : times.sortByLongestWait(ids(disk.volumes()), startMillis)) {
       long leftMillis = schedule.every().toMillis() - times.ageMillis(volume, startMillis);
       if (leftMillis > 0) {
         idleMillis = Math.min(idleMillis, leftMillis);
@@ -152,7 +152,7 @@ public final class Scrubber {
     if (Thread.currentThread().isInterrupted()) {
       return false;
     }
-    times.scrubbed(volume, clock.currentMillis());
+    times.recordScrub(volume, clock.currentMillis());
     return true;
   }
 
@@ -215,7 +215,7 @@ public final class Scrubber {
     List<String> damaged = new ArrayList<>();
     for (VolumeUsage volume : disk.volumes()) {
       ScrubReport report = scrub(volume.id(), ScrubThrottle.UNBOUNDED);
-      times.scrubbed(volume.id(), clock.currentMillis());
+      times.recordScrub(volume.id(), clock.currentMillis());
       chunks += report.chunks();
       bytes += report.bytes();
       damagedCount += report.damagedCount();
@@ -226,7 +226,7 @@ public final class Scrubber {
           damaged.size() == repaired && report.damaged().size() > report.repaired();
       if (damaged.size() < ScrubReport.MAX_LISTED || isFirstUnrepaired) {
         repaired += report.repaired();
-        report.damaged().stream().map(Damage::place).forEach(damaged::add);
+        report.damaged().stream().map(Damage::describeLocation).forEach(damaged::add);
       }
     }
     return new ScrubSummary(chunks, bytes, damaged, repaired, damagedCount, repairedCount);

@@ -69,14 +69,14 @@ final class OrphanSweepTest {
               site.clock,
               OrphanSweep.AGE,
               OrphanSweep.CHUNKS_PER_ROUND);
-      assertThat(sweep.round()).isZero();
+      assertThat(sweep.sweepNextRound()).isZero();
       site.clock.advanceMillis(DAY_MILLIS - 1);
-      assertThat(sweep.round()).isZero();
+      assertThat(sweep.sweepNextRound()).isZero();
       assertThat(site.disks.usage().chunks()).isEqualTo(2);
       site.clock.advanceMillis(1);
-      assertThat(sweep.round()).isZero();
+      assertThat(sweep.sweepNextRound()).isZero();
       site.clock.advanceMillis(OrphanSweep.COMMIT_GRACE.toMillis());
-      assertThat(sweep.round()).isEqualTo(1);
+      assertThat(sweep.sweepNextRound()).isEqualTo(1);
       assertThat(site.disks.usage().chunks()).isEqualTo(1);
       site.files.get(
           ObjectRef.current(BUCKET, KEY), ByteRange.whole(), OutputStream.nullOutputStream());
@@ -87,7 +87,7 @@ final class OrphanSweepTest {
   void aPassOverManyChunksIsSpreadOverRounds() {
     try (DiskSite site = new DiskSite(folder)) {
       for (long volume = 1; volume <= 24; volume++) {
-        site.disks.enter(new VolumeId(volume), new VolumeEpoch(1, true));
+        site.disks.advanceEpoch(new VolumeId(volume), new VolumeEpoch(1, true));
         site.disks.append(SampleChunks.of(new ChunkId(volume, 1), 100), 1);
       }
       OrphanSweep sweep =
@@ -96,7 +96,7 @@ final class OrphanSweepTest {
       List<Long> deleted = new ArrayList<>();
       for (int pass = 0; pass < 3; pass++) {
         for (int round = 0; round < 4; round++) {
-          deleted.add(sweep.round());
+          deleted.add(sweep.sweepNextRound());
         }
         site.clock.advanceMillis(DAY_MILLIS);
       }
@@ -115,8 +115,8 @@ final class OrphanSweepTest {
       late.write(new byte[10_000], 0, 10_000);
       Written written = late.finish(true);
       OrphanSweep sweep =
-          OrphanSweep.atFirstSight(new SoleWriter(), site.disks, site.catalog, site.clock);
-      assertThat(sweep.round()).isEqualTo(1);
+          OrphanSweep.withoutGrace(new SoleWriter(), site.disks, site.catalog, site.clock);
+      assertThat(sweep.sweepNextRound()).isEqualTo(1);
       assertThat(site.disks.usage().chunks()).isZero();
       CatalogCommand.CommitVersion commit =
           new CatalogCommand.CommitVersion(
@@ -155,11 +155,11 @@ final class OrphanSweepTest {
       other.write(part, 0, part.length);
       other.finish(true);
       for (int day = 0; day < 5; day++) {
-        assertThat(sweep.round()).isZero();
+        assertThat(sweep.sweepNextRound()).isZero();
         site.clock.advanceMillis(DAY_MILLIS);
       }
       long sizeBytes = slow.finish(true).sizeBytes();
-      assertThat(sweep.round()).as("finished, and to be committed").isZero();
+      assertThat(sweep.sweepNextRound()).as("finished, and to be committed").isZero();
       assertThat(sizeBytes).isEqualTo(part.length);
       assertThat(site.content.oldestWriterAge()).isEmpty();
     }

@@ -105,7 +105,7 @@ final class ScrubberTest {
   void ofVeryManyDamagedChunksSomeAreListedAndAllAreCounted() throws IOException {
     int count = ScrubReport.MAX_LISTED + 500;
     try (DiskSite site = new DiskSite(folder)) {
-      site.disks.enter(new VolumeId(77), new VolumeEpoch(1, true));
+      site.disks.advanceEpoch(new VolumeId(77), new VolumeEpoch(1, true));
       for (int first = 1; first <= count; first += 50) {
         site.disks.appendAll(
             new ChunkBatch(
@@ -132,7 +132,7 @@ final class ScrubberTest {
     try (DiskSite site = new DiskSite(folder)) {
       ChunkId chunk = put(site);
       volume = chunk.volume();
-      site.disks.markUnnotedDamage(volume);
+      site.disks.markUnrecordedDamage(volume);
       assertThat(site.volumes.census(volume, ChunkSet.EMPTY).locals()).hasSize(1);
       damage(site, chunk);
       new DiskLosses(site.disks, saved, () -> true).save();
@@ -192,11 +192,11 @@ final class ScrubberTest {
     VolumeId one = new VolumeId(1);
     VolumeId two = new VolumeId(2);
     ScrubTimes times = new ScrubTimes(file);
-    times.scrubbed(one, 2000);
-    times.scrubbed(two, 1000);
+    times.recordScrub(one, 2000);
+    times.recordScrub(two, 1000);
     times.save(List.of());
     ScrubTimes again = new ScrubTimes(file);
-    assertThat(again.longestWaiting(List.of(one, two), 5000)).containsExactly(two, one);
+    assertThat(again.sortByLongestWait(List.of(one, two), 5000)).containsExactly(two, one);
     assertThat(again.ageMillis(two, 5000)).isEqualTo(4000);
     again.retain(List.of(one));
     assertThat(again.ageMillis(two, 5000)).isZero();
@@ -227,7 +227,7 @@ final class ScrubberTest {
               site.ids,
               site.clock);
       VolumeId other = new VolumeId(77);
-      second.enter(other, new VolumeEpoch(1, true));
+      second.advanceEpoch(other, new VolumeEpoch(1, true));
       second.append(SampleChunks.of(new ChunkId(77, 1), 9_000), 1);
       try (var data =
           new RandomAccessFile(

@@ -52,7 +52,7 @@ final class ClusterDutiesStoryTest {
           .extracting(DutyStatus::name)
           .containsAll(
               Stream.of(Duty.values())
-                  .filter(duty -> !NOT_HERE.contains(duty.place()))
+                  .filter(duty -> !NOT_HERE.contains(duty.scope()))
                   .map(Duty::label)
                   .toList());
 

@@ -39,7 +39,7 @@ final class DutyTableTest {
     return "| `%s` | %s | %s | %s | %s | %s |\n"
         .formatted(
             duty.label(),
-            duty.place().words(),
+            duty.scope().description(),
             words(duty.period()),
             words(duty.progressTimeout()),
             duty.waitsInPause() ? "waits" : "runs",

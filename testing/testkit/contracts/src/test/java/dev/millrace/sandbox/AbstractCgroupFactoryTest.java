@@ -20,8 +20,8 @@ abstract class AbstractCgroupFactoryTest {
     SystemFacts facts = new SystemFacts();
     cgroupFactory =
         open(
-            CgroupMounts.parse(facts.mounts(), facts.groups()),
-            "millrace-contract-" + facts.process());
+            CgroupMounts.parse(facts.mounts(), facts.cgroupMembership()),
+            "millrace-contract-" + facts.processId());
   }
 
   @AfterEach
@@ -32,9 +32,9 @@ abstract class AbstractCgroupFactoryTest {
   @Test
   void aFreshGroupIsEmptyAndCanBeRemovedAndMadeAgain() throws IOException {
     for (int i = 0; i < 2; i++) {
-      Cgroup cgroup = cgroupFactory.make("a1");
+      Cgroup cgroup = cgroupFactory.create("a1");
       cgroup.limit(Sandboxes.LIMITS);
-      assertThat(cgroup.joins()).allMatch(file -> file.toFile().canWrite());
+      assertThat(cgroup.procsFiles()).allMatch(file -> file.toFile().canWrite());
       assertThat(cgroup.empty()).isTrue();
       assertThat(cgroup.ranOutOfMemory()).isFalse();
       assertThat(cgroup.throttledPeriods()).isZero();

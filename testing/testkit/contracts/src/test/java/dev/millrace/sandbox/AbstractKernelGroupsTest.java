@@ -18,7 +18,7 @@ abstract class AbstractKernelGroupsTest extends AbstractWorkingGroupsTest {
   final Process start(Cgroup cgroup, String script) throws IOException {
     String join = "for file; do echo 0 > \"$file\" || exit 97; done; ";
     List<String> words = new ArrayList<>(List.of("sh", "-c", join + script, "sh"));
-    cgroup.joins().forEach(file -> words.add(file.toString()));
+    cgroup.procsFiles().forEach(file -> words.add(file.toString()));
     return new ProcessBuilder(words).start();
   }
 
@@ -30,7 +30,7 @@ abstract class AbstractKernelGroupsTest extends AbstractWorkingGroupsTest {
 
   @Test
   void whoeverIsBornInAGroupStaysInItAndIsKilledWithIt() throws IOException {
-    Cgroup cgroup = cgroupFactory.make("a1");
+    Cgroup cgroup = cgroupFactory.create("a1");
     Process process = join(cgroup, "setsid sh -c 'sleep 1000 & echo on; sleep 1000' & wait");
     Set<ProcessHandle> processes =
         Stream.concat(Stream.of(process.toHandle()), process.descendants())
@@ -44,11 +44,11 @@ abstract class AbstractKernelGroupsTest extends AbstractWorkingGroupsTest {
 
   @Test
   void closingRemovesAllFolders() throws IOException {
-    Cgroup cgroup = cgroupFactory.make("a1");
+    Cgroup cgroup = cgroupFactory.create("a1");
     Process process = join(cgroup, "echo on; sleep 1000");
     cgroup.freeze(true);
     List<Path> folders =
-        cgroup.joins().stream().map(file -> file.resolve("../..").normalize()).toList();
+        cgroup.procsFiles().stream().map(file -> file.resolve("../..").normalize()).toList();
     assertThat(folders).isNotEmpty().allMatch(folder -> folder.toFile().isDirectory());
     cgroupFactory.close();
     process.onExit().join();

@@ -35,7 +35,7 @@ abstract class AbstractWorkingGroupsTest extends AbstractCgroupFactoryTest {
   @Test
   void aGroupStaysUntilItsProcessesAreKilledAndItsAccountGoesWithIt() throws IOException {
     for (int i = 0; i < 2; i++) {
-      Cgroup cgroup = cgroupFactory.make("a1");
+      Cgroup cgroup = cgroupFactory.create("a1");
       Process process = join(cgroup, "echo on; while :; do :; done");
       letCompute(cgroup);
       assertThat(cgroup.empty()).isFalse();
@@ -49,8 +49,8 @@ abstract class AbstractWorkingGroupsTest extends AbstractCgroupFactoryTest {
 
   @Test
   void anotherGroupIsLeftAlone() throws IOException {
-    Cgroup one = cgroupFactory.make("a1");
-    Cgroup other = cgroupFactory.make("a2");
+    Cgroup one = cgroupFactory.create("a1");
+    Cgroup other = cgroupFactory.create("a2");
     Process first = join(one, "echo on; exec sleep 1000");
     Process second = join(other, "echo on; read -r line; exit 3");
     end(one);
@@ -64,7 +64,7 @@ abstract class AbstractWorkingGroupsTest extends AbstractCgroupFactoryTest {
   @Test
   void aFrozenGroupStandsStillAndGoesOn() throws IOException {
     assertThat(cgroupFactory.controllers()).contains(Controller.FREEZER, Controller.CPUACCT);
-    Cgroup cgroup = cgroupFactory.make("a1");
+    Cgroup cgroup = cgroupFactory.create("a1");
     Process process = join(cgroup, "echo on; while :; do :; done");
     letCompute(cgroup);
     cgroup.freeze(true);
@@ -82,7 +82,7 @@ abstract class AbstractWorkingGroupsTest extends AbstractCgroupFactoryTest {
 
   @Test
   void closingEndsWhatIsLeftAlsoWhenItIsFrozen() throws IOException {
-    Cgroup cgroup = cgroupFactory.make("a1");
+    Cgroup cgroup = cgroupFactory.create("a1");
     Process process = join(cgroup, "echo on; exec sleep 1000");
     cgroup.freeze(true);
     cgroupFactory.close();

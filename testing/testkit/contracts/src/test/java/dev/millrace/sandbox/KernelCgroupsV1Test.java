@@ -21,14 +21,14 @@ final class KernelCgroupsV1Test extends AbstractKernelGroupsTest {
     String name = "millrace-quota-" + ProcessHandle.current().pid();
     MachineFacts facts = new SystemFacts();
     try (CgroupsV1 groups =
-        CgroupsV1.open(CgroupMounts.parse(facts.mounts(), facts.groups()).v1(), name)) {
+        CgroupsV1.open(CgroupMounts.parse(facts.mounts(), facts.cgroupMembership()).v1(), name)) {
       Path node =
           groups.folders().stream()
               .filter(it -> Files.exists(it.resolve("cpu.cfs_quota_us")))
               .findFirst()
               .orElseThrow();
       Files.writeString(node.resolve("cpu.cfs_quota_us"), "50000");
-      Cgroup cgroup = groups.make("a");
+      Cgroup cgroup = groups.create("a");
       cgroup.limit(Sandboxes.LIMITS);
       assertThat(node.resolve("a/cpu.cfs_quota_us")).hasContent("-1");
       cgroup.limit(new SandboxLimits(1 << 30, 8, 0.25, 1 << 20, 1000));
