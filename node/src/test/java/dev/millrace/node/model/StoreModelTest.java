@@ -232,6 +232,14 @@ final class StoreModelTest {
             new Rewind(WARD, false),
             new Erase(API, "ward/home/")),
         List.of(
+            put,
+            backup,
+            new Rename(S3, "ward/bed2/b", "ward/home/a"),
+            new Erase(API, "ward/bed2/"),
+            new EmptyTrash(API, "ward/bed2/"),
+            new Erase(API, "ward/home/"),
+            new PutBack(API, WARD, OnDifference.REPLACE)),
+        List.of(
             new Put(API, "plain/inbox/a", 1),
             new RunJob(2, "plain/inbox/"),
             new Rename(S3, "plain/inbox/a", "ward/bed1/a"),

@@ -64,7 +64,7 @@ public final class RestoredErasures {
 
     @Override
     public boolean exempts(StoredVersion version) {
-      return list.exempts(version);
+      return list.exempts(version, keys);
     }
 
     /// No moves are needed, because the list already contains the former names.

@@ -173,7 +173,7 @@ public final class ErasedList {
   /// Whether a version from an earlier state of the store, such as a backup, was erased, or would
   /// have been if it had still existed.
   public boolean covers(StoredVersion version, MasterKeys keys) {
-    if (isEmpty() || version.bucket().equals(BucketName.CATALOG) || exempts(version)) {
+    if (isEmpty() || version.bucket().equals(BucketName.CATALOG) || exempts(version, keys)) {
       return false;
     }
     return (coversName(KeyScope.of(version.bucket(), version.key()), version.storedMillis())
@@ -220,11 +220,16 @@ public final class ErasedList {
         && !sparesName(file, millis);
   }
 
-  /// Whether an erasure explicitly spared this version, and no erasure has destroyed it.
-  public boolean exempts(StoredVersion version) {
+  /// Whether an erasure explicitly spared this version, and no erasure has destroyed it. A later
+  /// erasure of the same data overrides an exemption by id, because that erasure would have
+  /// destroyed or spared the version again if it had still existed.
+  public boolean exempts(StoredVersion version, MasterKeys keys) {
     Id128 versionMark = ErasureHashes.version(version.id());
+    Long sparedMillis = marks.get(ErasureHashes.exemption(versionMark));
     return !marks.containsKey(versionMark)
-        && (marks.containsKey(ErasureHashes.exemption(versionMark))
+        && ((sparedMillis != null
+                && marks.getOrDefault(ErasureHashes.storage(version, keys), Long.MIN_VALUE)
+                    <= sparedMillis)
             || sparesName(KeyScope.of(version.bucket(), version.key()), version.storedMillis()));
   }
 
