@@ -20,7 +20,7 @@ final class QuotaRefusalTest {
     QuotaScope scope = QuotaScope.ofAccount("1");
     for (StorageUse change : List.of(StorageUse.ofVersions(11, 0), StorageUse.ofVersions(0, 2))) {
       Throwable refusal = catchThrowable(() -> quota.require(scope, StorageUse.NONE, change));
-      assertThat(Quota.refused(String.valueOf(refusal.getMessage()))).contains(change);
+      assertThat(Quota.neededSpace(String.valueOf(refusal.getMessage()))).contains(change);
     }
   }
 
@@ -33,17 +33,18 @@ final class QuotaRefusalTest {
             catchThrowable(() -> quota.require(QuotaScope.ofAccount("1"), StorageUse.NONE, change));
     ErrorMessage error = ErrorMessage.of(refusal);
 
-    assertThat(Quota.refused(error.reworded("other words"))).contains(change);
-    assertThat(Quota.refused(ErrorMessage.of(ErrorCode.PROGRAM_FAILED, error.text()))).isEmpty();
-    assertThat(Quota.refused(new ErrorMessage(error.text(), Optional.empty()))).isPresent();
+    assertThat(Quota.neededSpace(error.reworded("other words"))).contains(change);
+    assertThat(Quota.neededSpace(ErrorMessage.of(ErrorCode.PROGRAM_FAILED, error.text())))
+        .isEmpty();
+    assertThat(Quota.neededSpace(new ErrorMessage(error.text(), Optional.empty()))).isPresent();
   }
 
   @Test
   void messagesStoredByEarlierReleasesAreParsed() {
     String prefix = "quota of bucket 'lab': ";
-    assertThat(Quota.refused(prefix + "0 B of 10 B are used, so 11 B more don't fit: delete"))
+    assertThat(Quota.neededSpace(prefix + "0 B of 10 B are used, so 11 B more don't fit: delete"))
         .contains(StorageUse.ofVersions(11, 0));
-    assertThat(Quota.refused(prefix + "0 of 1 files are stored, so 2 more can't be: delete"))
+    assertThat(Quota.neededSpace(prefix + "0 of 1 files are stored, so 2 more can't be: delete"))
         .contains(StorageUse.ofVersions(0, 2));
   }
 }

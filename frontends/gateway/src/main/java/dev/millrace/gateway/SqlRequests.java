@@ -52,7 +52,7 @@ final class SqlRequests {
     byte[] body = exchange.body(MAX_BYTES);
     String type = exchange.header("Content-Type").orElse("").toLowerCase(Locale.ROOT);
     if (!type.startsWith(ApiNames.JSON)) {
-      var query = new Query(text(body), format, new Answers(List.of()), List.of(), List.of());
+      var query = new Query(decodeUtf8(body), format, new Answers(List.of()), List.of(), List.of());
       return job(query, Query.DEFAULT_LIMITS, false);
     }
     requireFewTokens(body);
@@ -82,7 +82,7 @@ final class SqlRequests {
         fresh ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED);
   }
 
-  private static String text(byte[] body) {
+  private static String decodeUtf8(byte[] body) {
     try {
       return UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
     } catch (CharacterCodingException e) {

@@ -129,7 +129,6 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     this.partial = new PartialReuse(catalog, content);
     this.provenanceLookup = new ProvenanceLookup(catalog);
     this.historicalCosts = new HistoricalCosts(catalog);
-
     this.live = new LiveJobs(catalog, workers, epoch, ids, clock);
     this.results = new ResultFinder(live, catalog);
   }
@@ -193,7 +192,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   /// Starts a job that is recorded in the catalog, unless it is already running here or has ended.
   private boolean resumeIfUnfinished(JobId id) {
     Optional<Job> job = live.find(id).isPresent() ? Optional.empty() : findStoredJob(id);
-    boolean resumed = job.isPresent() && !job.get().state().ended() && resume(job.get(), rule);
+    boolean resumed = job.filter(it -> !it.state().ended() && resumeOrFail(it, rule)).isPresent();
     starts.clearPostponed(id);
     return resumed;
   }
@@ -249,32 +248,33 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   }
 
   /// Resumes a job, or marks it as failed if it can't be resumed. Returns whether it was resumed.
-  private boolean resume(Job job, ResumeRule rule) {
+  private boolean resumeOrFail(Job job, ResumeRule rule) {
     List<TaskResult> done = tasks(job.id());
     Optional<Refusal> refusal = rule.refusal(job, done.size());
     Optional<ErrorMessage> failure =
         refusal
             .map(it -> ErrorMessage.of(ErrorCode.JOB_FAILED, it.why()))
-            .or(() -> resume(job, done));
+            .or(() -> tryResume(job, done));
     if (failure.isEmpty()) {
       LOG.info("event=job-resumed job={} tasks={}", job.id(), done.size());
       return true;
     }
     Optional<NodeId> suspect = refusal.flatMap(Refusal::suspectAt);
-    boolean keep = suspect.isPresent() && !done.isEmpty();
-    ErrorMessage why = failure.get().with(ErrorInfo.RETRY_FAILED, keep);
+    boolean retryable = suspect.isPresent() && !done.isEmpty();
+    ErrorMessage why = failure.get().with(ErrorInfo.RETRY_FAILED, retryable);
     List<TaskFailure> tasks =
         suspect.stream()
             .map(node ->
                 JobViews.suspectedCrashFailure(done, admission.inputBytes(job.spec()), node, why))
             .toList();
-    catalog.execute(new End(JobState.FAILED, why, tasks, keep).command(job.id(), JobHistory.NONE));
+    End end = new End(JobState.FAILED, why, tasks, retryable);
+    catalog.execute(end.command(job.id(), JobHistory.NONE));
     LOG.info("event=job-not-resumed job={} reason=\"{}\"", job.id(), why.text());
     return false;
   }
 
   /// Tries to resume a job, and returns the reason if that is impossible.
-  private Optional<ErrorMessage> resume(Job job, List<TaskResult> done) {
+  private Optional<ErrorMessage> tryResume(Job job, List<TaskResult> done) {
     try {
       sandboxes.recheck(job.spec());
       live.begin(job, admission.readmit(job), done);
@@ -308,17 +308,17 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     boolean unconfined = program instanceof Program.Executable && request.options().unsandboxed();
     var allowed = unconfined || program.isStep() ? JobRequest.Reuse.APART : request.reuse();
     try {
-      return acceptAsItIs(id, request.with(program, allowed));
+      return validateAndStart(id, request.with(program, allowed));
     } catch (MillraceException e) {
       Program older = program.withoutAutoCut();
       if (e.code() != ErrorCode.UNSUPPORTED || older.equals(program) || older.extended()) {
         throw e;
       }
-      return acceptAsItIs(id, request.with(older, allowed));
+      return validateAndStart(id, request.with(older, allowed));
     }
   }
 
-  private JobProgress acceptAsItIs(JobId id, JobRequest submitted) {
+  private JobProgress validateAndStart(JobId id, JobRequest submitted) {
     resumeIfDue();
     live.checkCapacity();
     JobRequest request = sandboxes.assign(submitted);
@@ -331,12 +331,12 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       JobRequest.Reuse allowed =
           valid.call().repeatable() ? request.reuse() : JobRequest.Reuse.APART;
       return withSubmissionNotes(
-          accept(id, request.with(request.program(), allowed), valid), valid, List.of());
+          reuseOrStart(id, request.with(request.program(), allowed), valid), valid, List.of());
     }
     EachPlanner.Plan plan = each.plan(valid, request);
     live.outputs().remove(valid.bucket(), plan.pruned());
-    JobProgress begun = accept(id, request.with(request.program(), plan.reuse()), plan.validated());
-    return withSubmissionNotes(begun, valid, plan.notes());
+    JobRequest planned = request.with(request.program(), plan.reuse());
+    return withSubmissionNotes(reuseOrStart(id, planned, plan.validated()), valid, plan.notes());
   }
 
   private static JobProgress withSubmissionNotes(
@@ -347,7 +347,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     return SandboxAdmission.withWarning(begun.withNotes(notes));
   }
 
-  private JobProgress accept(JobId id, JobRequest request, ValidatedRequest valid) {
+  private JobProgress reuseOrStart(JobId id, JobRequest request, ValidatedRequest valid) {
     if (request.reuse() == JobRequest.Reuse.ALLOWED) {
       Optional<JobProgress> reused = reuse.completeFromRecord(id, valid);
       if (reused.isPresent()) {
@@ -414,7 +414,6 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   @Override
   public JobProgress await(JobId id, long revision, Duration atMost) {
     resumeIfDue();
-
     if (atMost.isPositive() && isPostponed(id)) {
       Waits.pause("job " + id, Collections.min(List.of(atMost, POSTPONED_PAUSE)));
     }

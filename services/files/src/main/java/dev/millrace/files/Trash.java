@@ -208,7 +208,8 @@ public final class Trash {
                     CONCURRENT_PURGES,
                     it -> {
                       Optional<Outcome> outcome =
-                          unlessMissing(() -> origin.call(() -> purge(caller, scope.bucket(), it)));
+                          unlessMissing(
+                              () -> origin.call(() -> purgeKey(caller, scope.bucket(), it)));
                       return isFile(it) ? outcome : Optional.<Outcome>empty();
                     }))
             .flatMap(Optional::stream)
@@ -224,7 +225,7 @@ public final class Trash {
 
   /// Destroys the trashed versions of one key. The delete marker goes last, so that no version
   /// reappears. A concurrent restore or upload makes this fail with `INPUT_CHANGED`.
-  private Outcome purge(Caller caller, BucketName bucket, KeyHistory history) {
+  private Outcome purgeKey(Caller caller, BucketName bucket, KeyHistory history) {
     Outcome outcome = Outcome.DESTROYED;
     for (Listed entry : history.trash().reversed()) {
       if (entry.deleteMarker() && outcome == Outcome.LOCKED) {

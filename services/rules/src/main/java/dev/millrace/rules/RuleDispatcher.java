@@ -93,7 +93,7 @@ record RuleDispatcher(
 
   private TrackedFile setBack(TrackedFile file, int filesOfJob, ErrorMessage why) {
     if (filesOfJob == 1
-        && Quota.refused(why).isPresent()
+        && Quota.neededSpace(why).isPresent()
         && parts.records().isFormatEnabled(FeatureFormat.RELEASE_05)) {
       return file.waitingForQuota(parts.records().storable(why));
     }
@@ -155,7 +155,8 @@ record RuleDispatcher(
     }
     StorageUse remainingQuota =
         QuotaCheck.remainingQuota(parts.catalog(), rule.definition().outputBucket());
-    Predicate<ErrorMessage> fits = why -> Quota.refused(why).orElseThrow().fitsInto(remainingQuota);
+    Predicate<ErrorMessage> fits =
+        why -> Quota.neededSpace(why).orElseThrow().fitsInto(remainingQuota);
     trackedFiles.apply(
         waiting.stream()
             .filter(file -> fits.test(file.error()))

@@ -134,7 +134,7 @@ record RulePlanner(
           && wasSupersededInQuietTime(version)) {
         return new Plan(file, Optional.empty(), Finding.NO_INPUT);
       }
-      return new Plan(file, Optional.of(plan(file, version)), finding);
+      return new Plan(file, Optional.of(planVersion(file, version)), finding);
     } catch (MillraceException e) {
       if (RuleDispatcher.isTransient(e)) {
         throw e;
@@ -156,7 +156,7 @@ record RulePlanner(
         : file.versionOf().isEmpty();
   }
 
-  private TrackedFile plan(TrackedFile queued, StoredVersion version) {
+  private TrackedFile planVersion(TrackedFile queued, StoredVersion version) {
     long storedMillis =
         version.origin().map(ImportOrigin::importedMillis).orElse(version.createdMillis());
     TrackedFile file =

@@ -224,7 +224,7 @@ record SummaryAction(EachAction each) implements RuleAction {
       // Report the failure as a permanent error, so that the rule doesn't rerun the job
       // automatically. The exception is a quota error, after which the rule waits for free space.
       ErrorInfo info = job.errorInfo().orElse(ErrorInfo.of(ErrorCode.JOB_FAILED));
-      boolean overQuota = job.error().flatMap(Quota::refused).isPresent();
+      boolean overQuota = job.error().flatMap(Quota::neededSpace).isPresent();
       throw new MillraceException(
               overQuota ? ErrorCode.QUOTA_EXCEEDED : ErrorCode.JOB_FAILED,
               job.failure().orElse("its job was cancelled: retry the rule"))

@@ -75,7 +75,7 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
         : lastWritten()
             .error()
             .map(why -> why.reworded(why.text().substring(why.text().indexOf(": ") + 2)))
-            .filter(why -> Quota.refused(why).isPresent());
+            .filter(why -> Quota.neededSpace(why).isPresent());
   }
 
   /// Writes the summary files if they are out of date and the rule has no queued files.

@@ -124,7 +124,7 @@ record TrackedFile(
   }
 
   boolean isWaitingForQuota() {
-    return state == State.INCOMPLETE && Quota.refused(error()).isPresent();
+    return state == State.INCOMPLETE && Quota.neededSpace(error()).isPresent();
   }
 
   boolean inJob() {

@@ -82,7 +82,7 @@ public final class OpenVolumes implements VolumeLeases {
       return open(defaultPolicy(), avoid);
     }
     long now = Clock.system().nanoTime();
-    int targetPoolSize = Math.clamp(disks(now) / policy.members(), 1, MAX_OPEN_VOLUMES);
+    int targetPoolSize = Math.clamp(usableDiskCount(now) / policy.members(), 1, MAX_OPEN_VOLUMES);
     Volume volume = pool(policy).next(targetPoolSize, avoid);
     return new VolumeLease(volume, now + LEASE_NANOS, Optional.empty(), OptionalLong.empty());
   }
@@ -92,10 +92,11 @@ public final class OpenVolumes implements VolumeLeases {
   }
 
   /// Returns the number of writable disks that have free space.
-  private int disks(long now) {
+  private int usableDiskCount(long now) {
     Count known = count;
     if (known == null || now - known.countedNanos() > DISK_COUNT_CACHE_NANOS) {
-      known = new Count(nodes.values().stream().mapToInt(node -> disks(node).size()).sum(), now);
+      known =
+          new Count(nodes.values().stream().mapToInt(node -> usableDisks(node).size()).sum(), now);
       count = known;
     }
     return known.disks();
@@ -103,7 +104,7 @@ public final class OpenVolumes implements VolumeLeases {
 
   /// Returns a node's writable disks that have free space, or an empty list if the node can't be
   /// queried.
-  private static List<DiskInfo> disks(VolumeService node) {
+  private static List<DiskInfo> usableDisks(VolumeService node) {
     return allDisks(node).stream()
         .filter(disk -> disk.writable() && disk.freeBytes() > disk.headRoomBytes())
         .toList();
@@ -177,7 +178,7 @@ public final class OpenVolumes implements VolumeLeases {
       List<PlacementCandidate> candidates = new ArrayList<>();
       nodes.forEach((id, node) -> {
         long freeBytes =
-            disks(node).stream()
+            usableDisks(node).stream()
                 .mapToLong(disk -> disk.freeBytes() - disk.headRoomBytes())
                 .max()
                 .orElse(0);

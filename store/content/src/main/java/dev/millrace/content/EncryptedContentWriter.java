@@ -313,7 +313,7 @@ final class EncryptedContentWriter implements ContentWriter {
       Check.that(
           manifest.sizeBytes() == sentBytes, "%d bytes of %d", manifest.sizeBytes(), sentBytes);
       end();
-      return new Written(sentBytes, digest(), new Content.Chunked(manifest));
+      return new Written(sentBytes, finishDigest(), new Content.Chunked(manifest));
     } finally {
       if (!ended) {
         abort();
@@ -332,10 +332,10 @@ final class EncryptedContentWriter implements ContentWriter {
     buffer = null;
     parts.pool().release(held);
     end();
-    return new Written(size, digest(), content);
+    return new Written(size, finishDigest(), content);
   }
 
-  private Optional<String> digest() {
+  private Optional<String> finishDigest() {
     return md5 == null ? Optional.empty() : Optional.of(md5.finish());
   }
 

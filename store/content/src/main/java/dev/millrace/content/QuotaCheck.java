@@ -44,7 +44,7 @@ public final class QuotaCheck {
       Catalog catalog, BucketName bucket, Supplier<StorageUse> growth) {
     var records = new QuotaRecords(catalog::query);
     Map<QuotaScope, Quota> quotas = quotas(records, bucket);
-    if (quotas.values().stream().anyMatch(Quota::limits)) {
+    if (quotas.values().stream().anyMatch(Quota::hasLimits)) {
       StorageUse addedUse = growth.get();
       quotas.forEach((limited, quota) -> quota.require(limited, records.use(limited), addedUse));
     }
@@ -73,7 +73,7 @@ public final class QuotaCheck {
     Quota bucketQuota = records.quota(scope);
     Map<QuotaScope, Quota> quotas = new LinkedHashMap<>(Map.of(scope, bucketQuota));
     bucketQuota
-        .maker()
+        .creatorScope()
         .ifPresent(creatorScope -> quotas.put(creatorScope, records.quota(creatorScope)));
     return quotas;
   }

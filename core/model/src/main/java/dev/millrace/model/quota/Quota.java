@@ -32,7 +32,7 @@ public record Quota(
           "quota of [^:]+: [^:]+, so (?:(?:there is no space for another )?([\\d.]+ \\w+)(?: more don't fit)?|(\\d+) more can't be(?: added)?): ");
 
   /// Returns the space that a change needed, if this failure is a quota error from [#require].
-  public static Optional<StorageUse> refused(ErrorMessage failure) {
+  public static Optional<StorageUse> neededSpace(ErrorMessage failure) {
     if (failure.info().filter(info -> !info.is(ErrorCode.QUOTA_EXCEEDED)).isPresent()) {
       return Optional.empty();
     }
@@ -43,12 +43,12 @@ public record Quota(
                 .flatMap(sizeBytes ->
                     info.number(NEEDED_FILES)
                         .map(count -> StorageUse.ofVersions(sizeBytes, count))))
-        .or(() -> refused(failure.text()));
+        .or(() -> neededSpace(failure.text()));
   }
 
   /// Parses the message of a quota error from an earlier release, which has no structured details.
   /// The size is increased by 1%, because the message rounds it to three digits.
-  public static Optional<StorageUse> refused(String message) {
+  public static Optional<StorageUse> neededSpace(String message) {
     Matcher refusal = REFUSAL.matcher(message);
     if (!refusal.lookingAt()) {
       return Optional.empty();
@@ -61,12 +61,12 @@ public record Quota(
   }
 
   /// Returns the scope of the account that created the bucket, if there is one.
-  public Optional<QuotaScope> maker() {
+  public Optional<QuotaScope> creatorScope() {
     return accountId.isEmpty() ? Optional.empty() : Optional.of(QuotaScope.ofAccount(accountId));
   }
 
   /// Whether any limit is set.
-  public boolean limits() {
+  public boolean hasLimits() {
     return bytes.isPresent() || files.isPresent();
   }
 

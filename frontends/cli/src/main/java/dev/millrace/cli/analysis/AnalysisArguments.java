@@ -66,7 +66,7 @@ final class AnalysisArguments {
   /// Returns the template selected by `--template`, or `defaultTemplate` if there is none, with the
   /// `--answer` options applied.
   static Template template(Arguments arguments, Session session, Template defaultTemplate) {
-    return expandEnvironmentName(
+    return resolveSoftwareEnvironment(
         applyAnswers(
             arguments
                 .value("--template")
@@ -81,7 +81,7 @@ final class AnalysisArguments {
 
   /// Expands the short name of one of the caller's environments in the template to the full name of
   /// its stored file.
-  static Template expandEnvironmentName(Template template, Session session) {
+  static Template resolveSoftwareEnvironment(Template template, Session session) {
     return template
         .algorithm()
         .flatMap(Template.Algorithm::environment)

@@ -39,7 +39,7 @@ public final class TemplatesCommand implements Command {
       case "propose" -> propose(arguments, session);
       case "add" -> {
         Template read =
-            AnalysisArguments.expandEnvironmentName(
+            AnalysisArguments.resolveSoftwareEnvironment(
                 AnalysisArguments.read(arguments.word(1), session), session);
         var added =
             new Templates(session.millrace())

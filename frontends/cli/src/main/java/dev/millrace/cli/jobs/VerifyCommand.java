@@ -116,19 +116,23 @@ public final class VerifyCommand implements Command {
     if (rerun.files().isEmpty()) {
       ObjectRef target =
           ObjectRef.current(resultFile.version().bucket(), resultFile.version().key());
-      return replace(rerunOutput(rerun, Optional.empty()), target, resultFile.job(), files) ? 1 : 0;
+      return replaceIfProducedBy(
+              rerunOutput(rerun, Optional.empty()), target, resultFile.job(), files)
+          ? 1
+          : 0;
     }
     int replaced = 0;
     for (ObjectRef source : filesOf(rerun, files)) {
       String name = source.key().value().substring(rerun.spec().outputKey().value().length());
       var key = new ObjectKey(job.spec().outputKey() + name);
       ObjectRef target = ObjectRef.current(job.spec().outputBucket(), key);
-      replaced += replace(source, target, resultFile.job(), files) ? 1 : 0;
+      replaced += replaceIfProducedBy(source, target, resultFile.job(), files) ? 1 : 0;
     }
     return replaced;
   }
 
-  private static boolean replace(ObjectRef source, ObjectRef target, JobId job, Files files) {
+  private static boolean replaceIfProducedBy(
+      ObjectRef source, ObjectRef target, JobId job, Files files) {
     Optional<ObjectInfo> current =
         Failures.emptyOn(ErrorCode.NO_SUCH_KEY, () -> files.stat(target));
     if (!current.flatMap(ObjectInfo::producer).equals(Optional.of(job))) {

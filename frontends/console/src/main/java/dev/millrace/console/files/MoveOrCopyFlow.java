@@ -100,7 +100,7 @@ public final class MoveOrCopyFlow {
     for (int rows = 0;
         rows + copiedFiles < Batch.ROWS && index < paths.size();
         rows += ROWS_PER_SELECTED_ITEM) {
-      after = copy(paths.get(index));
+      after = copyNextBatch(paths.get(index));
       if (after.isEmpty()) {
         index++;
         newPath = Optional.empty();
@@ -156,7 +156,7 @@ public final class MoveOrCopyFlow {
   /// Copies the next batch of a selected item.
   ///
   /// @return the key after which the next batch begins, or empty if the item is done
-  private Optional<String> copy(Renamed item) {
+  private Optional<String> copyNextBatch(Renamed item) {
     String path = item.from().path();
     String to = newPath.orElseGet(() -> Listing.freePath(files, target.bucket(), item.to().path()));
     newPath = Optional.of(to);

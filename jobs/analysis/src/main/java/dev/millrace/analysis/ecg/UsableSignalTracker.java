@@ -80,7 +80,7 @@ final class UsableSignalTracker implements QrsFinder.Listener {
     if (reason.equals(QrsFinder.OSCILLATION) || reason.equals("missing")) {
       endPause();
     }
-    addStretch(fromSeconds, toSeconds, reason);
+    addUnusablePeriod(fromSeconds, toSeconds, reason);
   }
 
   @Override
@@ -95,7 +95,7 @@ final class UsableSignalTracker implements QrsFinder.Listener {
   /// Records that no beat occurred between the last beat or gap and `seconds`.
   void advanceTo(double seconds) {
     if (seconds - lastSeconds > LONGEST_INTERVAL_SECONDS) {
-      addStretch(lastSeconds, seconds, NO_BEATS);
+      addUnusablePeriod(lastSeconds, seconds, NO_BEATS);
     }
   }
 
@@ -125,7 +125,7 @@ final class UsableSignalTracker implements QrsFinder.Listener {
     return noisySeconds;
   }
 
-  private void addStretch(double fromSeconds, double toSeconds, String reason) {
+  private void addUnusablePeriod(double fromSeconds, double toSeconds, String reason) {
     if (stretchCount++ < EcgSummary.LISTED_STRETCHES) {
       stretches.add(new EcgSummary.Stretch(round(fromSeconds), round(toSeconds), reason));
     }

@@ -60,7 +60,8 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
                     && !followsChannel(i))
             .filter(i ->
                 distinguishesSimultaneousRows(i)
-                    || (!nameSuggestsNonPerson(i) && (looksLikeName(i) || jumpsWith(i))))
+                    || (!nameSuggestsNonPerson(i)
+                        && (looksLikeName(i) || timeOrVitalSignJumpsWith(i))))
             .sorted(Comparator.comparing(i -> !distinguishesSimultaneousRows(i)))
             .limit(MAX_CHOICES)
             .toList();
@@ -169,7 +170,7 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
   /// Whether the time or a vital sign jumps when this column changes. The rows of different persons
   /// come in blocks or alternate, so a column that changes only now and then, like a flag, is
   /// excluded.
-  private boolean jumpsWith(int column) {
+  private boolean timeOrVitalSignJumpsWith(int column) {
     List<String> cells = sample.cells(column).toList();
     long changes =
         IntStream.range(1, cells.size())

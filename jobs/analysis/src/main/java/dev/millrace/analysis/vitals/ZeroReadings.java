@@ -79,7 +79,7 @@ final class ZeroReadings {
       return !isZero() && isFresh();
     }
 
-    void beginStretch() {
+    void beginZeroPeriod() {
       fromMicros = nowMicros;
       followsValues = valuesInARow > 1;
       worsened = false;
@@ -167,7 +167,7 @@ final class ZeroReadings {
     } else if (!sensor.isZero()) {
       sensor.zeroMicros = micros;
       if (micros > sensor.resumeByMicros || !sensor.followsValues) {
-        sensor.beginStretch();
+        sensor.beginZeroPeriod();
       }
       sensor.noteFailureOf(sensor);
       sensorsAtZero++;

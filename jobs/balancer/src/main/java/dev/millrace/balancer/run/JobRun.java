@@ -313,12 +313,12 @@ public final class JobRun {
     if (stopping() || ended() || cancelled()) {
       return;
     }
-    boolean any = repeat(stage, lost, cause);
+    boolean any = repeatInStage(stage, lost, cause);
     stages.subList(stage.stage() + 1, stages.size()).forEach(later -> later.repeat(lost, cause));
     while (!stage.complete()
         && stage.setAsideTasks() == 0
         && stage.stage() > 0
-        && repeat(stages.get(stage.stage() - 1), lost, cause)) {
+        && repeatInStage(stages.get(stage.stage() - 1), lost, cause)) {
       stage.interrupt();
       switchToStage(stage.stage() - 1);
       any = true;
@@ -331,7 +331,7 @@ public final class JobRun {
     }
   }
 
-  private boolean repeat(StageRun of, Predicate<TaskResult> lost, TaskAttempt.Cause cause) {
+  private boolean repeatInStage(StageRun of, Predicate<TaskResult> lost, TaskAttempt.Cause cause) {
     List<TaskResult> gone = of.repeat(lost, cause);
     files.ifPresent(fileSet -> gone.forEach(fileSet::remove));
     return !gone.isEmpty();

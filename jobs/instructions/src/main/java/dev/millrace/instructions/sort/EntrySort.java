@@ -319,7 +319,7 @@ final class EntrySort {
       return;
     }
     int highestBit = Long.SIZE - 1 - Long.numberOfLeadingZeros(differing);
-    int[] bounds = distribute(group.from, group.to, highestBit / Byte.SIZE * Byte.SIZE);
+    int[] bounds = distributeByDigit(group.from, group.to, highestBit / Byte.SIZE * Byte.SIZE);
     int largest = 0;
     for (int digit = 1; digit < DIGITS; digit++) {
       if (size(bounds, digit) > size(bounds, largest)) {
@@ -339,7 +339,7 @@ final class EntrySort {
   }
 
   /// @return the start index of each digit's entries, followed by the end of all entries
-  private int[] distribute(int from, int to, int shift) {
+  private int[] distributeByDigit(int from, int to, int shift) {
     int[] bounds = new int[DIGITS + 1];
     for (int i = from; i < to; i++) {
       bounds[digit(entries.word(i), shift) + 1]++;

@@ -137,7 +137,7 @@ final class EngineErrors {
             .filter(mistake -> mistake.getKey().matcher(reason).matches())
             .map(mistake -> mistake.getKey().matcher(reason).replaceFirst(mistake.getValue()))
             .findFirst()
-            .orElseGet(() -> reason + ": " + remedy(message));
+            .orElseGet(() -> reason + ": " + remedyFor(message));
     Optional<QueryPosition> position = findPosition(message, sql);
     return new MillraceException(
             ErrorCode.BAD_INPUT, "sql: " + position.map(it -> it + ": ").orElse("") + words)
@@ -160,7 +160,7 @@ final class EngineErrors {
     return QueryPosition.find(sql, excerpt.group(1), at, excerpt.group(3).length());
   }
 
-  private static String remedy(String message) {
+  private static String remedyFor(String message) {
     return REMEDIES.stream()
         .filter(remedy -> remedy.getKey().matcher(message).lookingAt())
         .map(Map.Entry::getValue)

@@ -143,7 +143,7 @@ final class SliceQueue {
     Entry entry = new Entry(usage, ++arrivals);
     entries.add(entry);
     accounting.startWaiting(usage);
-    count(usage, State.WAITING, 1);
+    adjustCounts(usage, State.WAITING, 1);
     return entry;
   }
 
@@ -337,13 +337,13 @@ final class SliceQueue {
     if (to == State.WAITING) {
       accounting.startWaiting(usage);
     }
-    count(usage, entry.state, -1);
-    count(usage, to, 1);
+    adjustCounts(usage, entry.state, -1);
+    adjustCounts(usage, to, 1);
     entry.state = to;
     entry.heldFromNanos = now;
   }
 
-  private void count(JobCpuUsage usage, State state, int by) {
+  private void adjustCounts(JobCpuUsage usage, State state, int by) {
     switch (state) {
       case WAITING -> {
         usage.waiting += by;

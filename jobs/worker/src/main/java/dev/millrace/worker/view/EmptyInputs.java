@@ -13,7 +13,7 @@ public final class EmptyInputs {
   EmptyInputs(MountedView mountedView, Path folder, String inside) {
     this.view = mountedView.view();
     files.setVariable(Subprocess.INPUTS, inside);
-    files.add(view, folder, inside, mountedView::close);
+    files.addViewInFolder(view, folder, inside, mountedView::close);
   }
 
   /// The files that the process sees. The caller must close them.

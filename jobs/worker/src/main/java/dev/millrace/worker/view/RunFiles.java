@@ -36,20 +36,20 @@ public final class RunFiles implements AutoCloseable {
   /// Adds a view, which is mounted at `inside` in the sandbox.
   ///
   /// @param cleanUp the cleanup to perform after the run. It is registered even if this call fails
-  void add(MountedView mountedView, String inside, TaskContext context, Runnable cleanUp) {
+  void addView(MountedView mountedView, String inside, TaskContext context, Runnable cleanUp) {
     exposedFiles.add(new ExposedFile(readCheck(mountedView.view()), cleanUp));
     folders.add(new ReadOnlyFolder(mountedView.folder(context), inside));
   }
 
   /// Adds a view that has its folder already. `cleanUp` runs when the run has ended.
-  void add(View view, Path folder, String inside, Runnable cleanUp) {
-    add(folder, inside, readCheck(view), cleanUp);
+  void addViewInFolder(View view, Path folder, String inside, Runnable cleanUp) {
+    addFolder(folder, inside, readCheck(view), cleanUp);
   }
 
   /// Adds a folder, which is mounted at `inside` in the sandbox.
   ///
   /// @param check throws if the run may not have been able to read the folder's files
-  void add(Path folder, String inside, Runnable check, Runnable cleanUp) {
+  void addFolder(Path folder, String inside, Runnable check, Runnable cleanUp) {
     exposedFiles.add(new ExposedFile(check, cleanUp));
     folders.add(new ReadOnlyFolder(folder, inside));
   }

@@ -160,7 +160,7 @@ public final class Views implements AutoCloseable {
     mountedView.view().fill(inputs);
     try {
       files.setVariable(Subprocess.INPUTS, INPUT_FOLDER);
-      files.add(mountedView, INPUT_FOLDER, context, mountedView::close);
+      files.addView(mountedView, INPUT_FOLDER, context, mountedView::close);
       return files;
     } catch (RuntimeException | Error e) {
       files.close();
@@ -180,7 +180,7 @@ public final class Views implements AutoCloseable {
   }
 
   private MountedView placeEmpty() {
-    return place(
+    return placeView(
         List.of(),
         path -> {
           throw new IllegalStateException("bug: no input " + path);
@@ -209,7 +209,7 @@ public final class Views implements AutoCloseable {
     if (byName.values().stream().mapToLong(StoredFile::sizeBytes).sum() > SMALL_INPUT_BYTES) {
       MountedView mountedView = mounts.add(view, mounts.mount());
       files.markSingleUse();
-      files.add(
+      files.addView(
           mountedView,
           INPUT_FOLDER,
           context,
@@ -221,7 +221,7 @@ public final class Views implements AutoCloseable {
     }
     OfJob job = beginRun(context.job());
     MountedView mountedView = takeFolder(job, view);
-    files.add(
+    files.addView(
         mountedView,
         INPUT_FOLDER,
         context,
@@ -249,7 +249,7 @@ public final class Views implements AutoCloseable {
       }
     }
     copied.ifPresent(copy ->
-        files.add(
+        files.addFolder(
             copy.folder(),
             INPUT_FOLDER,
             copy::requireIntact,
@@ -318,17 +318,17 @@ public final class Views implements AutoCloseable {
       var _ = place(); // This may fail, so do it before the run is counted.
       job = beginRun(context.job());
       if (job.with == null) {
-        job.with = place(with.files().keySet(), finder);
+        job.with = placeView(with.files().keySet(), finder);
       }
       mountedView = job.with;
     }
     // Look files up through the newest task, whose permission to read the store is the most recent.
     mountedView.view().setFinder(finder);
     files.setVariable("MILLRACE_WITH", WITH_FOLDER);
-    files.add(mountedView, WITH_FOLDER, context, () -> endRun(job));
+    files.addView(mountedView, WITH_FOLDER, context, () -> endRun(job));
   }
 
-  private synchronized MountedView place(
+  private synchronized MountedView placeView(
       Collection<String> paths, Function<String, StoredFile> finder) {
     Place mounts = place();
     return mounts.add(new View(paths, finder, mounts.cache()), mounts.mount());

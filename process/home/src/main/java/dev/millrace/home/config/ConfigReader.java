@@ -98,7 +98,7 @@ public final class ConfigReader {
   static JsonNode value(ConfigKey key, String text) {
     return switch (key.unit()) {
       case TEXT, BYTES -> TextNode.valueOf(text);
-      case COUNT, DAYS, SECONDS, MILLISECONDS -> number(text);
+      case COUNT, DAYS, SECONDS, MILLISECONDS -> parseNumberOrKeepText(text);
       case PATHS, TEXTS -> {
         ArrayNode entries = JsonNodeFactory.instance.arrayNode();
         Arrays.stream(text.split(",", -1)).map(String::strip).forEach(entries::add);
@@ -109,7 +109,7 @@ public final class ConfigReader {
 
   /// Parses a number. Text that isn't a number is returned unchanged, so that validating its key
   /// reports the error.
-  private static JsonNode number(String text) {
+  private static JsonNode parseNumberOrKeepText(String text) {
     try {
       return LongNode.valueOf(Long.parseLong(text));
     } catch (NumberFormatException e) {

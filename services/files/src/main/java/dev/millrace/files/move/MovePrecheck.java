@@ -250,7 +250,7 @@ final class MovePrecheck {
     quotaChanges.merge(scope, change, StorageUse::plus);
     new QuotaRecords(catalog::query)
         .quota(scope)
-        .maker()
+        .creatorScope()
         .ifPresent(maker -> quotaChanges.merge(maker, change, StorageUse::plus));
   }
 

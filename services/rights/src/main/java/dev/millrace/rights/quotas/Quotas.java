@@ -199,7 +199,7 @@ public final class Quotas {
     return user.grants().stream()
         .filter(grant -> grant.prefix().isEmpty())
         .map(grant -> new BucketName(grant.bucket()))
-        .filter(bucket -> records.quota(QuotaScope.of(bucket)).maker().isEmpty())
+        .filter(bucket -> records.quota(QuotaScope.of(bucket)).creatorScope().isEmpty())
         .filter(bucket ->
             bucket.value().equals(user.name())
                 || s3.access(bucket).acl().owner().id().equals(user.id()))

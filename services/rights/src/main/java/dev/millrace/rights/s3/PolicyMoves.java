@@ -75,7 +75,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
           && move.renames().stream()
               .anyMatch(
                   it -> it.from().bucket().equals(bucket) != it.to().bucket().equals(bucket))) {
-        effects.add(differs("The ACL of bucket " + bucket));
+        effects.add(policyDiffersEffect("The ACL of bucket " + bucket));
       }
     }
     accounts
@@ -85,7 +85,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
               .flatMap(json -> Policy.parseAccountPolicy(json).statements().stream())
               .flatMap(statement -> statement.resources().values().stream())
               .anyMatch(pattern -> move.renames().stream().anyMatch(it -> differs(pattern, it)))) {
-            effects.add(differs(Text.printable(name)));
+            effects.add(policyDiffersEffect(Text.printable(name)));
           }
         });
     return List.copyOf(effects);
@@ -117,13 +117,13 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
                           Effect.RIGHT, Outcome.FOLLOWS, name + " will move with the files.")));
         } else if (move.renames().stream()
             .anyMatch(it -> treatsDifferentlyInBucket(bucket, pattern, it))) {
-          effects.add(differs(name));
+          effects.add(policyDiffersEffect(name));
         }
       }
     }
   }
 
-  private static Effect differs(String name) {
+  private static Effect policyDiffersEffect(String name) {
     return new Effect(
         "policy",
         Outcome.DIFFERS,

@@ -27,7 +27,9 @@ final class UsageTotals {
   /// created it, the change is added to that account's total too.
   void add(QuotaScope scope, StorageUse change) {
     totals.put(scope, use(scope).plus(change));
-    quota(scope).maker().ifPresent(creator -> totals.put(creator, use(creator).plus(change)));
+    quota(scope)
+        .creatorScope()
+        .ifPresent(creator -> totals.put(creator, use(creator).plus(change)));
   }
 
   /// Fails as [Quota#require] does, for the sum of these changes.
@@ -36,7 +38,7 @@ final class UsageTotals {
     for (UsageCharges.Charge charge : charges) {
       sums.merge(charge.scope(), charge.change(), StorageUse::plus);
       quota(charge.scope())
-          .maker()
+          .creatorScope()
           .ifPresent(creator -> sums.merge(creator, charge.change(), StorageUse::plus));
     }
     sums.forEach((scope, sum) -> quota(scope).require(scope, use(scope), sum));

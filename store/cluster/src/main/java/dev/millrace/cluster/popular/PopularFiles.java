@@ -173,7 +173,7 @@ public final class PopularFiles {
     if (due) {
       renewedNanos = clock.nanoTime();
       failedNodes.clear();
-      place();
+      placePopularFiles();
     }
     Map<NodeId, List<Located>> assignedParts = new HashMap<>();
     cachedParts.keySet().forEach(node -> assignedParts.put(node, new ArrayList<>()));
@@ -201,13 +201,13 @@ public final class PopularFiles {
     return assignedParts.stream().map(Located::part).allMatch(cachedOnNode::contains);
   }
 
-  private void place() {
+  private void placePopularFiles() {
     Map<ObjectRef, Map<NodeId, List<Located>>> next = new LinkedHashMap<>();
     List<NodeId> nodes = liveStorageNodes();
     int parts = 0;
     for (ObjectRef version : popular()) {
       if (parts < MAX_CACHED_PARTS) {
-        Map<NodeId, List<Located>> file = place(version, nodes);
+        Map<NodeId, List<Located>> file = placeParts(version, nodes);
         next.put(version, file);
         parts += file.values().stream().mapToInt(List::size).sum();
       }
@@ -216,7 +216,7 @@ public final class PopularFiles {
   }
 
   /// Places the parts of one file. A deleted file is forgotten, even if the version still exists.
-  private Map<NodeId, List<Located>> place(ObjectRef version, List<NodeId> nodes) {
+  private Map<NodeId, List<Located>> placeParts(ObjectRef version, List<NodeId> nodes) {
     try {
       LocatedVersion located = catalog.query(new CatalogQuery.LocateVersion(version));
       ObjectRef current = ObjectRef.current(version.bucket(), version.key());

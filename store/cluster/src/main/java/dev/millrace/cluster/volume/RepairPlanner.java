@@ -69,12 +69,12 @@ final class RepairPlanner {
     List<VolumeMove> waiting = new ArrayList<>();
     List<VolumeMove> needed =
         volumes.stream()
-            .flatMap(status -> move(status).stream())
+            .flatMap(status -> neededMove(status).stream())
             .sorted(Comparator.comparingInt(VolumeMove::failuresUntilLoss))
             .toList();
     for (VolumeMove urgent : needed) {
       // Plan it again, because the earlier moves have reserved space and nodes.
-      Optional<VolumeMove> move = move(urgent.status()).filter(this::canStart);
+      Optional<VolumeMove> move = neededMove(urgent.status()).filter(this::canStart);
       move.ifPresent(this::reserve);
       move.ifPresentOrElse(start::add, () -> waiting.add(urgent));
     }
@@ -142,7 +142,7 @@ final class RepairPlanner {
 
   /// Returns the move that a volume needs, or empty if it needs none or too little is known to
   /// decide.
-  private Optional<VolumeMove> move(VolumeStatus status) {
+  private Optional<VolumeMove> neededMove(VolumeStatus status) {
     if (status.volume().striped()) {
       return isShortDueToPartition(status, hosts.members(status.volume()))
           ? Optional.empty()
@@ -183,7 +183,7 @@ final class RepairPlanner {
                     && !host.hasReadOnlyCopy(status.id())
                     && !mayHaveLastCopy(status, host))
             .toList();
-    VolumeMove move = move(status, policy, next, dropped);
+    VolumeMove move = moveToMembers(status, policy, next, dropped);
     boolean changes =
         !move.receivers().isEmpty()
             || !dropped.isEmpty()
@@ -204,7 +204,7 @@ final class RepairPlanner {
         && members.stream().allMatch(StorageHost::takesWrites);
   }
 
-  private VolumeMove move(
+  private VolumeMove moveToMembers(
       VolumeStatus status,
       StoragePolicy policy,
       List<StorageHost> members,
@@ -324,7 +324,7 @@ final class RepairPlanner {
             && hasSpaceFor(to, volumeRecord.id())
             && to.usedFraction(bytes) < from.usedFraction(-bytes);
     return useful
-        ? Optional.of(move(status, volumeRecord.policy(), next, List.of(from)))
+        ? Optional.of(moveToMembers(status, volumeRecord.policy(), next, List.of(from)))
         : Optional.empty();
   }
 }
