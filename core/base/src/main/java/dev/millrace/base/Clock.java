@@ -42,6 +42,8 @@ public interface Clock {
   }
 
   /// Lengthens a timeout according to how overloaded this machine currently is ([MachineLoad]).
+  ///
+  /// For example, with 8 runnable threads per core, the system clock turns 10 seconds into 20.
   default Duration stretch(Duration time) {
     return time;
   }

@@ -47,6 +47,8 @@ public final class StepSnapshot {
           "job %s: it may not list '%s': report this"
               .formatted(job.id(), Text.printable(bucket + "/" + request.prefix())));
     }
+    // Every step has an overwrite policy, whose cutoff is the catalog's commit position when the
+    // job was accepted. That position also serves as the point in time of the snapshot.
     var cutoff = job.spec().options().overwrite().flatMap(Overwrite::cutoff);
     if (binds.stream().anyMatch(Step.Bind::isFolder)) {
       return catalog.query(new CatalogQuery.ListObjects(request, cutoff));

@@ -226,13 +226,13 @@ public record DateText(
     return number;
   }
 
-  /// The microseconds since midnight of a time without a date, or -1.
+  /// The microseconds since midnight of a time without a date, or -1 if the text isn't one.
   public static long timeOfDay(String text) {
     Matcher match = TIME_ONLY.matcher(text);
     return match.matches() ? number(match, "days") * DAY_MICROS + micros(match) : -1;
   }
 
-  /// The microseconds of a time such as `3:19.5`, or -1.
+  /// The microseconds of a time such as `3:19.5`, or -1 if the text has another form.
   public static long minutesAndSeconds(String text) {
     Matcher match = MINUTES_AND_SECONDS.matcher(text);
     if (!match.matches()) {

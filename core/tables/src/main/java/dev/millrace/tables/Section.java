@@ -66,6 +66,9 @@ record Section(
   }
 
   /// Whether most rows have more cells than the header, and no decimal comma can be the cause.
+  ///
+  /// For example, under the header `time,temp`, the row `1,36,6` may just have a decimal comma. The
+  /// row `1,36.6,72` has a decimal point, so it really has an extra cell.
   private static boolean hasMoreCells(List<List<String>> rows, int width, Dialect dialect) {
     return rows.stream().filter(cells -> TableStart.filledWidth(cells) > width).count() * 2
             > rows.size()

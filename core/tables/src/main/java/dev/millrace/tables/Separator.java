@@ -20,6 +20,10 @@ final class Separator {
   /// a decimal mark, so it normally has to beat the others by 25%. A space is chosen only if at
   /// least 80% of the lines lack the best other candidate. A single column of numbers with decimal
   /// commas gets a semicolon, so that the numbers aren't split.
+  ///
+  /// For example, the line `1,5;2,5` splits at either character. If all lines are like it, the
+  /// comma isn't 25% ahead, so the semicolon wins. The lines `0,05` and `1,5` are taken as a single
+  /// column, because `05` is unlikely to be a cell of its own.
   static char of(String head) {
     List<String> lines = head.lines().filter(line -> !line.isBlank()).limit(LINES).toList();
     if (lines.stream().filter(DECIMAL_COMMA.asMatchPredicate()).count() * 10 > lines.size() * 8L
@@ -48,6 +52,9 @@ final class Separator {
   /// Whether a character appears only inside the cells of a comma-separated table, as `;` might in
   /// a list of values. That is assumed if every line that contains it has as many commas as the
   /// line before the first such line, which is taken to be the header.
+  ///
+  /// For example, in the lines `id,tags`, `1,a;b` and `2,c;d`, both lines with a semicolon have one
+  /// comma, as the header does. The comma then doesn't need its 25% lead.
   private static boolean isOnlyInCells(List<String> lines, char character) {
     int first = 0;
     while (first < lines.size() && lines.get(first).indexOf(character) < 0) {

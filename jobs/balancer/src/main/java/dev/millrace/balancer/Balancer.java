@@ -301,10 +301,12 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
         id, () -> findStoredJob(id).isPresent() ? progressOfAcceptedJob(id) : accept(id, request));
   }
 
-  /// Accepts a job. During an upgrade, a command without `--split` keeps its old behaviour.
+  /// Accepts a job. If an upgrade is in progress and the cluster doesn't support the default
+  /// `--split` mode (`Cut.Unit.AUTO`) yet, a command that needs no other new feature splits by
+  /// lines.
   private JobProgress accept(JobId id, JobRequest request) {
     Program program = request.program();
-    // An unsandboxed command can read anything, so its result may differ on each run.
+    // An unsandboxed command can read anything, so it neither reuses nor shares results (APART).
     boolean unconfined = program instanceof Program.Executable && request.options().unsandboxed();
     var allowed = unconfined || program.isStep() ? JobRequest.Reuse.APART : request.reuse();
     try {

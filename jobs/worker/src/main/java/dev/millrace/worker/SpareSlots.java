@@ -38,8 +38,8 @@ final class SpareSlots {
 
   private void workInIdleSlot(SlotHandle handle, BooleanSupplier doSomeWork) {
     try {
-      // Abandoning the slot handle first makes it take a slot if one is free, but never wait for
-      // one.
+      // These two calls act as a try-acquire: an abandoned handle never waits, so enter() takes a
+      // slot only if one is free. Slots are numbered from 1, and slot() is 0 if it got none.
       handle.abandon();
       handle.enter();
       boolean hasMoreWork = handle.slot() > 0;

@@ -72,11 +72,13 @@ public final class NodeClock implements Clock {
     return machine.uptime();
   }
 
+  /// Lengthens a timeout while the machine is overloaded. Clock votes don't affect this.
   @Override
   public Duration stretch(Duration time) {
     return machine.stretch(time);
   }
 
+  /// Returns a clock whose monotonic time runs slower while the machine is overloaded.
   @Override
   public Clock paced() {
     return machine.paced();

@@ -8,6 +8,9 @@ import java.util.Locale;
 /// Converts the options of instructions (built-in or plug-in programs, such as `grep`) to and from
 /// JSON. The fields `least`, `most` and `choices` are present only if the option's `type` needs
 /// them.
+///
+/// The field `called` is the value's placeholder in help texts, such as `CHAR`. The field `default`
+/// holds [Option#usual].
 final class OptionJson {
   private enum Type {
     FLAG,

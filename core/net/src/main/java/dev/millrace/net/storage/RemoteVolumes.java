@@ -61,6 +61,8 @@ public final class RemoteVolumes implements VolumeService {
     fencedCall(VolumeCalls.OPEN, new ChunkSelection(volume, epoch, ChunkSet.EMPTY), SHORT_TIMEOUT);
   }
 
+  /// Closes the volume to writes. The protocol calls this request `FENCE`. It is distinct from the
+  /// fencing token, which `fencedCall` attaches to every request.
   @Override
   public void seal(VolumeId volume, long epoch) {
     fencedCall(
@@ -91,6 +93,7 @@ public final class RemoteVolumes implements VolumeService {
   public ChunkSet census(VolumeId volume, ChunkSet expected) {
     List<Long> hashes = expected.hashes();
     ChunkSet held = expected;
+    // These are the hash buckets of a ChunkSet, not the buckets that hold users' files.
     for (int bucket = 0; bucket < ChunkSet.BUCKETS; ) {
       ChunkSet.Difference page =
           fencedCall(

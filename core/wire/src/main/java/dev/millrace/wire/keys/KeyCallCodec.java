@@ -55,6 +55,7 @@ final class KeyCallCodec {
     return message.build();
   }
 
+  /// `SealRequest` is the protocol's name for a request for a task's keys.
   static KeyMessages.SealRequest write(KeyCalls.TaskKeysRequest request) {
     var message =
         KeyMessages.SealRequest.newBuilder()

@@ -79,8 +79,8 @@ final class AnalysisArguments {
         session);
   }
 
-  /// Expands the short name of one of the caller's environments in the template to the full name of
-  /// its stored file.
+  /// Replaces the short name of one of the caller's software environments (such as a conda
+  /// environment) in the template with the full name of its stored file.
   static Template resolveSoftwareEnvironment(Template template, Session session) {
     return template
         .algorithm()

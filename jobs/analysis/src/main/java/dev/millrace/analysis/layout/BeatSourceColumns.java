@@ -88,6 +88,9 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
 
   /// Whether the table is a list of heartbeat times: its rows have no measurements, and are spaced
   /// like heartbeats.
+  ///
+  /// For example, rows at 0, 0.81, 1.65 and 2.44 seconds are spaced like heartbeats. Rows at 0, 1,
+  /// 2 and 3 seconds are too regular, and are taken to come from a data logger.
   boolean rowsAreBeats() {
     List<Long> times = timing.micros();
     if (!scan.header().isWide()

@@ -105,6 +105,9 @@ final class ColumnProfile {
 
   /// Whether the second number of a pair looks like a quality indicator. Two successive readings
   /// would be close to each other, whereas a quality is a percentage or a fraction.
+  ///
+  /// For example, in the pair 72 and 100, the second number is a quality. In the pair 72 and 74, it
+  /// is within 10% of the first, so it is taken as another reading.
   private static boolean isQuality(List<String> pair) {
     double value = new Quantity(pair.getFirst(), "").value();
     double other = new Quantity(pair.getLast(), "").value();

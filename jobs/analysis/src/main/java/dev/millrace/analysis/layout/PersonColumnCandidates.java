@@ -132,6 +132,9 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
   /// Whether a column distinguishes rows that share a time. Waveform samples with rounded
   /// timestamps do that too. To exclude them, a column that does not look like names may have at
   /// most three times as many distinct values as there are rows per timestamp.
+  ///
+  /// For example, with two rows per timestamp, a column with the bed numbers 1 and 2 qualifies. A
+  /// column of waveform samples with 200 different values doesn't, because the limit is six.
   private boolean distinguishesSimultaneousRows(int column) {
     return !header.time().columns().isEmpty()
         && sample.distinguishesSimultaneousRows(header, column)
@@ -160,6 +163,9 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
 
   /// Whether a column looks like names or IDs. Waveform samples are long numbers too, but few of
   /// them recur.
+  ///
+  /// For example, a column of words such as `Smith` qualifies, and so does a column in which a few
+  /// long numbers such as `104233` recur.
   private boolean looksLikeName(int column) {
     return ID_NAME.matcher(sample.heading(column).name()).matches()
         || !sample.mostCellsMatch(column, Numbers::isNumber)
@@ -194,6 +200,9 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
 
   /// Whether values change much more from one label to another than within one. The rows of the
   /// labels may alternate.
+  ///
+  /// For example, a heart rate of 60, 61, 60 under the label `A`, followed by 95, 96, 95 under `B`,
+  /// changes by 1 within a label and by 35 between them, which is more than three times as much.
   private boolean jumps(int column, double[] values) {
     Map<List<String>, Integer> lastOfSeries = new HashMap<>();
     Map<List<Object>, Integer> lastOfLabel = new HashMap<>();

@@ -32,6 +32,7 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
           sample.rows.size() < maxRows && chars < MAX_CHARS && (row = cursor.next()) != null; ) {
         List<String> cells = row.cells();
         chars += row.line().text().length();
+        // Title, unit and header rows have no cells, and neither do rows that don't fit the header.
         if (cells != null) {
           sample.rows.add(cells);
           sample.lines.add(row.line().number());
@@ -90,6 +91,9 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
   /// Whether this column tells apart rows that have the same time and series (person, key and
   /// channel). Without the column, the distinct combinations of time and series must number at most
   /// 80% of the distinct rows. With it, they must number at least 95%.
+  ///
+  /// For example, 100 rows hold two beds' readings at the same 50 times. The time alone gives 50
+  /// combinations (50%), and the time with the `bed` column gives 100 (100%), so `bed` qualifies.
   boolean distinguishesSimultaneousRows(Header header, int column) {
     long distinctRows = rows.stream().distinct().count();
     return countDistinctKeys(header, _ -> "") * 10 <= distinctRows * 8
@@ -117,7 +121,7 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
         / Math.max(1.0, numbers.length - 1);
   }
 
-  /// Whether a column is a row counter.
+  /// Whether a column is a row counter, such as 1, 2, 3: more than 80% of its steps are exactly 1.
   boolean isRowCounter(int column) {
     return shareOfSteps(column, step -> step == 1) > 0.8;
   }

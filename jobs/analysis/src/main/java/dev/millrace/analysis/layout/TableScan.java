@@ -63,6 +63,9 @@ record TableScan(
 
   /// Whether a column is not a measurement: it is an ID, an additional time column, or a
   /// generically named column that looks like a row number or a timestamp.
+  ///
+  /// For example, a generically named column is auxiliary if it comes first and holds 1, 2, 3, or
+  /// if it starts above a million and rises, as Unix timestamps do.
   private static boolean isAuxiliary(Sample sample, int column) {
     Heading heading = sample.heading(column);
     boolean rises = sample.shareOfSteps(column, step -> step >= 0) > 0.95;

@@ -162,6 +162,9 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
 
   /// Whether the table's only column increases in steps the length of a heartbeat, in seconds or
   /// milliseconds.
+  ///
+  /// For example, a column may begin with 0.81, 1.65, 2.44 or with 810, 1650, 2440. The values 1,
+  /// 2, 3 are taken as a row counter instead.
   private static boolean risesLikeBeats(Sample sample) {
     return sample.headings().size() == 1
         && sample.rows().size() > 2 * MIN_RISING_ROWS
@@ -194,7 +197,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
         && DoubleStream.of(sample.numbers(column)).filter(number -> number < 10).count() > 2;
   }
 
-  /// Whether a column has rising seconds or milliseconds since 1970.
+  /// Whether a column has rising seconds or milliseconds since 1970, such as `1700000000` or
+  /// `1700000000000`. Only the years 2001 to 2033, whose timestamps begin with 1, are recognised.
   private static boolean countsFromEpoch(Sample sample, int column) {
     return (sample.heading(column).hasGenericName()
             || !ColumnRoles.isIdentifier(sample.heading(column)))

@@ -72,6 +72,8 @@ final class PulseCodes {
     }
   }
 
+  /// Whether another sensor shows a plausible pulse for the same person at about the same time, and
+  /// one of the two rates is more than twice the other, as with 4 and 72.
   private boolean isContradicted(Reading row, double rate) {
     for (int i = 0; i < pulseFields.length; i++) {
       Reading other = rows[i];

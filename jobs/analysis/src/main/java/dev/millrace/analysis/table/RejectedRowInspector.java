@@ -71,6 +71,8 @@ final class RejectedRowInspector {
         .count();
   }
 
+  /// Whether a cell suggests an abnormal reading. For example, an RR interval is abnormal outside
+  /// 0.6 to 1.2 seconds, which corresponds to 50 to 100 beats per minute.
   private boolean isAbnormal(Cells.Cell cell) {
     Field field = fields.all().get(cell.field());
     Column column = field.column();

@@ -18,6 +18,8 @@ public record Timeline(long originMicros, LongFunction<String> text) {
     return new Report.Point(value, seconds(micros), text.apply(micros));
   }
 
+  /// Returns the period between two times. It is marked as lasting until the end of the recording
+  /// if it reaches `lastMicros`.
   Report.Stretch stretch(long fromMicros, long toMicros, long lastMicros) {
     return new Report.Stretch(
         point(0, fromMicros), (toMicros - fromMicros) / 1e6, toMicros >= lastMicros);

@@ -95,6 +95,9 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
   /// Whether a row looks like data with a missing value: it has an empty cell above a column of
   /// numbers or dates, and isn't repeated later as a header might be. The first column is ignored,
   /// because it may be an unnamed index.
+  ///
+  /// For example, `a,,x` above `b,5,y` and `c,7,z` is taken as data, because a header would have a
+  /// name for the second column.
   private static boolean hasGapAboveValues(Rows.Line row, List<Rows.Line> rows) {
     List<List<String>> data = rowsBelow(row, rows).toList();
     return !data.contains(row.cells())

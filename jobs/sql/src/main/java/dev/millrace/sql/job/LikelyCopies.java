@@ -34,6 +34,9 @@ final class LikelyCopies {
   private LikelyCopies() {}
 
   /// Returns a map from the name of each likely copy to the name of its original.
+  ///
+  /// For example, `data - copy.csv` is a likely copy of `data.csv` by its name alone. `data
+  /// (1).csv` counts as a copy only if the two files also begin alike.
   static Map<String, String> find(List<Source> files) {
     Map<String, String> originals = new TreeMap<>();
     Map<String, Source> byStem = new HashMap<>();

@@ -13,6 +13,9 @@ import java.util.Optional;
 /// The folders of stored files that are mounted into the sandbox for one execution (*run*) of a
 /// command, with the environment variables that point to them. Closing it releases the folders. Not
 /// thread-safe.
+///
+/// Most of these folders show a [View]: a read-only set of stored files, which the command reads
+/// through FUSE or from a local copy.
 public final class RunFiles implements AutoCloseable {
   private record ExposedFile(Runnable check, Runnable cleanUp) {}
 
@@ -33,7 +36,7 @@ public final class RunFiles implements AutoCloseable {
     return singleUse;
   }
 
-  /// Adds a view, which is mounted at `inside` in the sandbox.
+  /// Mounts or copies a view if necessary, and exposes it at the path `inside` in the sandbox.
   ///
   /// @param cleanUp the cleanup to perform after the run. It is registered even if this call fails
   void addView(MountedView mountedView, String inside, TaskContext context, Runnable cleanUp) {
@@ -41,14 +44,15 @@ public final class RunFiles implements AutoCloseable {
     folders.add(new ReadOnlyFolder(mountedView.folder(context), inside));
   }
 
-  /// Adds a view that has its folder already. `cleanUp` runs when the run has ended.
+  /// Exposes a view that is already available in the local `folder` at the path `inside` in the
+  /// sandbox. `cleanUp` runs when the run has ended.
   void addViewInFolder(View view, Path folder, String inside, Runnable cleanUp) {
     addFolder(folder, inside, readCheck(view), cleanUp);
   }
 
   /// Adds a folder, which is mounted at `inside` in the sandbox.
   ///
-  /// @param check throws if the run may not have been able to read the folder's files
+  /// @param check called after the run. It throws if a read from the folder may have failed
   void addFolder(Path folder, String inside, Runnable check, Runnable cleanUp) {
     exposedFiles.add(new ExposedFile(check, cleanUp));
     folders.add(new ReadOnlyFolder(folder, inside));
