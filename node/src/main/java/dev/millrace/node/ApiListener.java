@@ -113,20 +113,7 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
     this.frontendService = frontendService;
     this.binding = binding;
     List<String> hosts = List.of(binding.host(), binding.advertised());
-    var ownCertificate =
-        new SelfSignedCertificateStore(
-            home.folder().resolve("tls"),
-            () ->
-                Stream.of(bind(), binding.s3Bind())
-                    .flatMap(bind -> new HostNames(bind, hosts, site).all().stream())
-                    .distinct()
-                    .toList(),
-            Clock.system());
-    this.certificates =
-        new ServerCertificates(
-            binding.web().certificate(),
-            ownCertificate,
-            binding.member().orElse(ownCertificate::key));
+    this.certificates = newCertificates(hosts);
     var config =
         new ApiConfig(
             binding.bind(),
@@ -177,6 +164,21 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
     this.signInRegistration =
         frontendService.keepSignIn(home.node().toString(), binding.web().signIn());
     LOG.info("event=up address={} home={}", address, home.folder());
+  }
+
+  private ServerCertificates newCertificates(List<String> hosts) {
+    var ownCertificate =
+        new SelfSignedCertificateStore(
+            home.folder().resolve("tls"),
+            () ->
+                Stream.of(bind(), binding.s3Bind())
+                    .flatMap(
+                        bind -> new HostNames(bind, hosts, binding.web().site()).all().stream())
+                    .distinct()
+                    .toList(),
+            Clock.system());
+    return new ServerCertificates(
+        binding.web().certificate(), ownCertificate, binding.member().orElse(ownCertificate::key));
   }
 
   FrontendService service() {

@@ -173,8 +173,7 @@ public final class EmbeddedNode implements Millrace {
     closer.add(maintenance.start());
     this.jobs = balancer;
     this.records = catalog;
-    // Pass the underlying catalog, so that a command's audit log entries aren't counted as changes.
-    // Otherwise every read would trigger a copy of the catalog.
+    // Audit log entries bypass the change counter, or every read would trigger a catalog copy.
     this.forCommand = () -> new LocalCommandAccess(this, raft, ids, clock);
     this.backups = closer.add(new MachineBackups(home, raft, store, content, config, ids, duties));
     this.admin =

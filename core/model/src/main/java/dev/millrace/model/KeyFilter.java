@@ -76,7 +76,7 @@ public final class KeyFilter {
   ///
   /// @param anchored whether the pattern is anchored, so that it must match the whole path
   /// @param foldersOnly whether it matches only folders
-  private record Rule(KeyPattern names, boolean tied, boolean folders) {
+  private record Rule(KeyPattern names, boolean anchored, boolean foldersOnly) {
     static Rule parse(String text) {
       boolean anchored = text.startsWith("/");
       String rest = anchored ? text.substring(1) : text;
@@ -93,11 +93,11 @@ public final class KeyFilter {
           return true;
         }
       }
-      return !folders && matchesTrailingNames(path);
+      return !foldersOnly && matchesTrailingNames(path);
     }
 
     private boolean matchesTrailingNames(String path) {
-      if (tied) {
+      if (anchored) {
         return names.matches(path);
       }
       if (!names.hasFolders()) {

@@ -184,7 +184,6 @@ public final class FrontendService implements Access, AutoCloseable {
     s3.addTo(handlers);
     addAccessReviews(parts, records, accessRules);
     addImports(parts, records, accessRules);
-
     var links =
         new Links(
             new Links.Parts(

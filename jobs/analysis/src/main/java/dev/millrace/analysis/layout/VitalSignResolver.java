@@ -267,32 +267,41 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
       return Optional.empty();
     } else if (hasBuiltInRange(vitalSign)
         && profile.mostValuesMatch(value -> !vitalSign.isPossibleValue(value) || value == 1)) {
-      Optional<Field.Scale> fitting = scale(expected, profile);
-      if (fitting.isPresent()) {
-        scale = fitting.get();
-        warnings.accept(
-            Warning.inferred(
-                heading.name(),
-                "%s is converted to %s%s: %s"
-                    .formatted(
-                        heading.name(),
-                        column.unit().orElseThrow(),
-                        Report.INFERRED_BY_VALUES_PHRASE,
-                        example(profile, scale))));
-      } else if (profile
-              .values()
-              .filter(value -> !vitalSign.isPossibleValue(value))
-              .distinct()
-              .count()
-          > 3) {
-        warnings.accept(
-            Warning.other(
-                "most values of %s are not possible for %s: it has another unit or meaning, and is not checked"
-                    .formatted(heading.name(), vitalSign.name())));
-        return Optional.empty();
-      }
+      Column unconverted = column;
+      return inferredScale(heading, vitalSign, column, profile)
+          .map(it -> new Field(heading.written(), unconverted, Field.Use.VALUES, it, listed));
     }
     return Optional.of(new Field(heading.written(), column, Field.Use.VALUES, scale, listed));
+  }
+
+  /// Chooses the scale for a column in which most values are impossible for the vital sign. It
+  /// returns empty if the column must hold something else. A column with at most three distinct
+  /// impossible values is left unscaled.
+  private Optional<Field.Scale> inferredScale(
+      Heading heading, Column vitalSign, Column column, ColumnProfile profile) {
+    Optional<Field.Scale> fitting =
+        scale(column.unit().flatMap(Units::canonical).orElse(""), profile);
+    if (fitting.isPresent()) {
+      warnings.accept(
+          Warning.inferred(
+              heading.name(),
+              "%s is converted to %s%s: %s"
+                  .formatted(
+                      heading.name(),
+                      column.unit().orElseThrow(),
+                      Report.INFERRED_BY_VALUES_PHRASE,
+                      example(profile, fitting.get()))));
+      return fitting;
+    }
+    if (profile.values().filter(value -> !vitalSign.isPossibleValue(value)).distinct().count()
+        > 3) {
+      warnings.accept(
+          Warning.other(
+              "most values of %s are not possible for %s: it has another unit or meaning, and is not checked"
+                  .formatted(heading.name(), vitalSign.name())));
+      return Optional.empty();
+    }
+    return Optional.of(Field.Scale.NONE);
   }
 
   /// Whether a column's valid range is one of the built-in ones. The distinction matters because a
