@@ -376,7 +376,7 @@ final class MasterRole implements AutoCloseable {
     return Optional.ofNullable(controller)
         .flatMap(volumes ->
             Optional.ofNullable(health)
-                .map(store -> store.addTo(volumes.reportFailure(current), current)));
+                .map(store -> store.addTo(volumes.report(current), current)));
   }
 
   /// Reads and verifies this master's tables.

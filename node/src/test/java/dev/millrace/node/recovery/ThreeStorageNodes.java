@@ -136,7 +136,7 @@ final class ThreeStorageNodes implements DamagedStoreTest.Store, MemberRegistry 
   }
 
   private LedgerReport settled() {
-    return Objects.requireNonNull(controller).reportFailure(true);
+    return Objects.requireNonNull(controller).report(true);
   }
 
   @Override

@@ -296,7 +296,7 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
   /// @param recountFirst whether to query the nodes first, and wait until their responses are
   ///   counted. A volume under repair is counted only afterwards, so the figures may still be
   ///   `counting`
-  public LedgerReport reportFailure(boolean recountFirst) {
+  public LedgerReport report(boolean recountFirst) {
     if (recountFirst) {
       for (int attempt = 1; recount().counting() && attempt < MAX_RECOUNTS; attempt++) {
         Waits.pause("count", Duty.LEDGER.period());

@@ -83,7 +83,7 @@ final class LedgerTest {
       world.nodes.node(node).rot(lost);
       world.nodes.node(node).scrub();
     }
-    assertThat(world.controller.reportFailure(true).redundancy().lost()).isEqualTo(1);
+    assertThat(world.controller.report(true).redundancy().lost()).isEqualTo(1);
     assertThat(world.controller.losses().anyMayBeLost()).isTrue();
     assertThat(
             world
@@ -98,7 +98,7 @@ final class LedgerTest {
     world.reports =
         (_, real) ->
             new Inventory(real.revision(), List.of(DiskInfo.absentAt("/mnt/b")), real.volumes(), 0);
-    assertThat(world.controller.reportFailure(true).problems())
+    assertThat(world.controller.report(true).problems())
         .anyMatch(problem ->
             problem.what().equals("disk /mnt/b of node " + World.id(2).brief() + " is absent"))
         .noneMatch(problem -> problem.remedy().contains("delete"));
@@ -115,7 +115,7 @@ final class LedgerTest {
   private List<Problem> heapProblems(int percent) {
     world.reports =
         (_, real) -> new Inventory(real.revision(), real.disks(), real.volumes(), percent);
-    return world.controller.reportFailure(true).problems().stream()
+    return world.controller.report(true).problems().stream()
         .filter(problem -> problem.remedy().contains("-Xmx"))
         .toList();
   }
