@@ -88,7 +88,8 @@ final class BalancerRole implements AutoCloseable {
             lease -> balancerExecutor.execute(() -> runWhileLeaseHeld(lease)),
             ids,
             clock);
-    // A virtual thread could wait for a carrier for longer than the lease lasts.
+    // Use a platform thread, because a virtual thread could wait for a carrier thread for longer
+    // than the lease lasts.
     this.leaseThread =
         Thread.ofPlatform()
             .daemon()
@@ -169,8 +170,8 @@ final class BalancerRole implements AutoCloseable {
     }
   }
 
-  /// Resumes all jobs, and returns whether that succeeded. A balancer never runs a job's code, so
-  /// no job is blamed for the failure of the previous balancer.
+  /// Resumes all jobs, and returns whether that succeeded. No job is refused on suspicion of having
+  /// crashed the previous balancer, because a balancer never runs a job's code.
   private static boolean resume(Balancer balancer) {
     try {
       LOG.info("event=jobs-taken-over jobs={}", balancer.resumeAll());

@@ -157,6 +157,10 @@ final class ClusterNode implements AutoCloseable {
   /// Starts the roles that the cluster map assigns to this node, and stops the master role if the
   /// map no longer lists the node as a master.
   ///
+  /// `Service.KEYS.admits` is true for masters and gateways, which are the nodes that may hold the
+  /// master keys. `Service.BALANCERS.admits` is true for a node that may become the primary
+  /// balancer (job scheduler).
+  ///
   /// @throws MillraceException if a role can't start. The next step tries again
   void step() {
     MasterRole currentMaster = master;
@@ -190,6 +194,9 @@ final class ClusterNode implements AutoCloseable {
     }
   }
 
+  /// Starts the gateway role. It builds the service layer, adds the handlers that need the cluster,
+  /// and then starts the HTTP API, the S3 endpoint, the ZeroMQ endpoint for client programs, and
+  /// the automation rules.
   private ApiListener openGateway(KeyHolder keys) {
     var store =
         new ServiceAssembly.Store(keys.catalog(), keys.content(), keys.leases(), keys.masterKeys());
@@ -271,6 +278,8 @@ final class ClusterNode implements AutoCloseable {
     return listener;
   }
 
+  /// Whether this node is the first running gateway in the cluster map. That gateway is preferred
+  /// for the background tasks that only one gateway needs to run.
   private boolean isFirstGateway() {
     return membership().map().with(Role.GATEWAY).stream()
         .filter(member -> member.liveness() == Liveness.OPEN)

@@ -93,9 +93,9 @@ final class ClusterService {
     }
   }
 
-  /// Runs a step and returns whether it succeeded. During startup, a failure that needs the
-  /// operator's attention is thrown, which stops the node. A node that is already running continues
-  /// with its current roles.
+  /// Runs a step, and returns whether it succeeded. While the node is `starting`, a failure that
+  /// needs the operator's attention is thrown, which stops the node. Any other failure is only
+  /// logged, and the node continues with its current roles.
   private boolean tryStartupStep(Runnable step, boolean starting) {
     try {
       step.run();

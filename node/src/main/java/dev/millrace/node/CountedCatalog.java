@@ -11,7 +11,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /// Wraps the catalog to count this node's changes. The catalog copier, which periodically saves a
 /// copy of the catalog in the store, uses the count to tell whether anything other than its own
-/// commits has changed. At shutdown, `changesBlocked` blocks further changes. Closing this wrapper
+/// commits has changed. At shutdown, `blockChanges` rejects further changes. Closing this wrapper
 /// doesn't close the underlying catalog. Thread-safe.
 final class CountedCatalog implements Catalog {
   private final Catalog catalog;

@@ -135,8 +135,9 @@ final class DiskSet {
         : open(false);
   }
 
-  /// Opens the disks of a machine that is founding a cluster. All must be present, because the
-  /// first start in a cluster creates the home's own disk if it is missing.
+  /// Opens the disks of a machine that is creating a new cluster. All must be present. Otherwise,
+  /// if the home's own disk were the missing one, the first start in the cluster would create an
+  /// empty disk in its place.
   Disks openForNewCluster() {
     return requireAll(openStandalone(), "remove it with 'millrace disks remove'");
   }

@@ -65,9 +65,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A standalone node that runs all roles in this process. It has the same components as a cluster,
-/// connected without a network, and opens no port. Its data is in the home, which is the node's
-/// data directory. It runs either for a single command, or until it is stopped under `millrace up`,
-/// which also starts its recurring background tasks (duties).
+/// but connects them without a network, and opens no port itself. Its data is in the *home*, which
+/// is the node's data directory.
+///
+/// The node is used in two ways. A command can start it just for its own duration. Alternatively,
+/// `millrace up` keeps it running, and also starts its recurring background tasks (duties).
 ///
 /// Closing the node first stops the components that do work, then closes the data that they use,
 /// and finally closes the home.
@@ -85,7 +87,10 @@ public final class EmbeddedNode implements Millrace {
   private final Jobs jobs;
   private final NodeAdmin admin;
   private final MachineHealth health;
+
+  /// The catalog.
   private final Catalog records;
+
   private final MasterKeys keys;
   private final IdSource ids;
   private @Nullable AlertChannels alerts;
@@ -191,6 +196,8 @@ public final class EmbeddedNode implements Millrace {
             runtime.slots());
   }
 
+  /// Creates the switch that turns network access on and off. It can only be used if the
+  /// configuration doesn't set the API's bind address.
   private static NetworkSwitch networkSwitch(Home home, NodeConfig config) {
     boolean switchable = config.cluster().listen().apiBind().isEmpty();
     return new NetworkSwitch(home.folder(), switchable, HostNames::networkAddresses);
@@ -397,8 +404,9 @@ public final class EmbeddedNode implements Millrace {
     return assembly.newEventSender();
   }
 
-  /// Starts the background tasks that count under-replicated files (the ledger), run scheduled
-  /// backups, and send events and alerts. They run until the returned registration is closed.
+  /// Starts the background tasks that count under-replicated files (the ledger), sample resource
+  /// use, run scheduled backups, and send events and alerts. They run until the returned
+  /// registration is closed.
   Registration startDuties() {
     dutiesStarted = true;
     runtime.enablePrestartedEngines();

@@ -52,7 +52,8 @@ final class GatewayDiscovery {
 
   /// Connects to the cluster, waiting first if it is still starting on this machine.
   ///
-  /// @return empty if `millrace local` has stopped and the home has its own store
+  /// @return empty if the home has no list of gateways, no node of `millrace local` is running, and
+  ///   the home has its own store. The caller then uses that store
   /// @throws MillraceException UNAVAILABLE, CANCELLED
   Optional<Millrace> open(LockTimeout lockTimeout) {
     awaitStart(lockTimeout);
@@ -66,8 +67,9 @@ final class GatewayDiscovery {
   }
 
   /// Returns whether large files should bypass the gateway and be transferred directly to and from
-  /// storage nodes. By default, a gateway on this machine isn't bypassed, because the data crosses
-  /// the network only once either way.
+  /// storage nodes. The variable `MILLRACE_DIRECT` decides if it is set. Otherwise, the gateway is
+  /// bypassed unless it is on this machine, which is the case if it has a local socket. Through a
+  /// local gateway, the data crosses the network only once anyway.
   private boolean shouldBypassGateway() {
     return switch (System.getenv(DIRECT)) {
       case null -> gateways().getFirst().socket().isEmpty();
@@ -109,6 +111,9 @@ final class GatewayDiscovery {
     }
   }
 
+  /// Returns whether the command should wait for a cluster that is starting on this machine. In a
+  /// home with a list of gateways, that is so if a process has the home open, but no gateway is up
+  /// yet. With `millrace local`, it is so while the process in the file `local/starting` is alive.
   private boolean isClusterStarting() {
     if (hasGatewayList()) {
       return Files.exists(RunningNode.tokenFile(folder))

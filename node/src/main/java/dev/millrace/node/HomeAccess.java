@@ -106,6 +106,8 @@ public final class HomeAccess implements NodeAccess {
     LoginHome.prepare(home, lockTimeout, clock);
   }
 
+  /// Updates the list of gateways in a home that is only a client of a cluster. A node's own home,
+  /// which has the file `home`, and a home with a login are left alone.
   @Override
   public void refresh(Path home, Millrace open) {
     if (Files.exists(home.resolve(GatewayList.NAME))

@@ -53,8 +53,9 @@ final class HomeBackupReader implements BackupReader {
   private final TargetSecrets source;
   private final Clock clock;
 
-  /// Set if reading files has revealed new damage in the backup: the percentage of the data that
-  /// the store must verify to discover it.
+  /// The percentage of the backup's data that a verification must read in order to discover the
+  /// damage that `files` has found. It is 0 if the backup already has a note that lists all the
+  /// damage, and otherwise 100. It is empty if no new damage was found.
   private Optional<Integer> percentToVerify = Optional.empty();
 
   /// Forwards progress to a listener. Steps that report no byte counts repeat the latest counts.

@@ -24,7 +24,7 @@ final class HomeOpener {
   /// The user is only told about waits that last longer than this.
   private static final Duration ANNOUNCE_WAIT_AFTER = Duration.ofSeconds(1);
 
-  /// The result of entering a home.
+  /// The result of trying to open a home.
   sealed interface Found {
     /// The home, open in this process.
     record Own(Home home) implements Found {}
@@ -88,9 +88,10 @@ final class HomeOpener {
 
   /// Returns whether the home contains the address of a running node.
   ///
-  /// The node's process may be invisible to this process. However, a process that opens the home
-  /// deletes any address that a killed node left behind. An address that is still present at the
-  /// next check therefore belongs to a running node, even if its process appears to be gone.
+  /// The node's process may be invisible to this process, so a process that appears to be gone
+  /// proves nothing. However, any process that opens the home deletes the address that a killed
+  /// node left behind. If the same address is found in two successive checks, it therefore belongs
+  /// to a running node.
   private boolean nodeRuns() {
     Optional<RunningNode> found = RunningNode.find(folder);
     if (found.isPresent() && (found.get().alive() || found.get().equals(previouslySeenNode))) {
@@ -101,6 +102,8 @@ final class HomeOpener {
     return false;
   }
 
+  /// Returns whether to keep waiting, and tells the user about a long wait. The wait continues past
+  /// its limit while a node's address still needs its second check (see `nodeRuns`).
   private boolean withinLimit() {
     lockTimeout.stop().check();
     Duration waited = Duration.ofNanos(clock.nanoTime() - begunNanos);

@@ -8,17 +8,19 @@ import java.util.TreeMap;
 
 /// The state of a home's plug-ins and unfinished jobs that is kept between starts, so that
 /// [UnfinishedJobs] can detect replaced plug-ins and crash loops. Pure and immutable. The text
-/// format is:
+/// format has three kinds of line:
 ///
 /// ```
-/// plugin NAME VERSION      the jar that provided an instruction
-/// resumed JOB TASKS ENDS   a job that was resumed at startup, with TASKS recorded tasks, and ENDS
-///                          crashes of the node since the last task was recorded
-/// resting JOB TASKS ENDS   the same, after a clean shutdown
+/// plugin NAME VERSION         the jar that provided an instruction
+/// resumed JOB TASKS CRASHES   a job that was resumed when the node started
+/// resting JOB TASKS CRASHES   a job that was unfinished at a clean shutdown
 /// ```
 ///
-/// Older versions wrote `resumed JOB TASKS` without ENDS for a job that had survived one crash.
-/// Other lines are ignored. If a line is lost, its job is merely treated as unknown.
+/// TASKS is the number of the job's tasks that had finished and been recorded. CRASHES is the
+/// number of times that the node has crashed since the last task was recorded.
+///
+/// Older versions wrote `resumed JOB TASKS`, without CRASHES, for a job that had survived one
+/// crash. Other lines are ignored. If a line is lost, its job is merely treated as unknown.
 record JobResumeState(Map<String, String> jars, Map<JobId, Entry> jobs) {
   static final JobResumeState EMPTY = new JobResumeState(Map.of(), Map.of());
 

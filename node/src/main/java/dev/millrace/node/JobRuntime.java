@@ -69,9 +69,10 @@ final class JobRuntime implements AutoCloseable {
   /// can be removed. Until a worker has started, there are no cached copies to check.
   private volatile Predicate<ObjectRef> isStored = _ -> false;
 
-  /// Decides at shutdown whether a cached environment image is kept for the next start, by testing
-  /// whether its version is still stored. A cluster's worker can't wait for the leader while it
-  /// stops, so it keeps every image and relies on the periodic check after the next start.
+  /// Tests at shutdown whether a cached environment image is still in the store, in which case it
+  /// is kept for the next start. In a cluster this always returns true, because a worker that is
+  /// stopping can't wait for the leader's response. The periodic check after the next start then
+  /// removes any deleted image.
   private volatile Predicate<ObjectRef> isStoredAtShutdown = _ -> true;
 
   JobRuntime(Home home, NodeConfig config, IdSource ids, Clock clock) {
@@ -138,7 +139,8 @@ final class JobRuntime implements AutoCloseable {
     return slots;
   }
 
-  /// The number of tasks that this node's worker has started and not finished.
+  /// The number of tasks that this node's worker has started and not finished. It excludes tasks
+  /// that are still waiting for their first slot, or for memory or cores.
   int runningTasks() {
     return (int) tasks.get().stream().filter(it -> it.slot() > 0 && !it.waitsForRoom()).count();
   }

@@ -83,12 +83,14 @@ final class MachineHealth implements AutoCloseable {
   }
 
   /// Makes the ledger take overdue scrubs (integrity checks) into account. After a restart, the
-  /// scrubber wants to reread every damaged volume. Such a volume doesn't count as overdue if its
-  /// damage was saved before the restart.
+  /// scrubber reports every damaged volume as overdue, because it wants to read it again. The
+  /// ledger ignores that if the volume's damage was saved before the restart.
   void trackOverdueScrubs(Scrubber scrubber) {
     overdue = volume -> scrubber.isOverdue(volume) && !losses.hasSavedDamage(volume);
   }
 
+  /// Returns the health report. If `current` is true, it waits for a fresh count instead of using
+  /// the last one.
   LedgerReport report(boolean current) {
     DiskThreads.run(losses::save);
     LedgerReport report = store.addTo(ledger.report(current), current);

@@ -81,7 +81,8 @@ final class MasterRole implements AutoCloseable {
 
   private volatile @Nullable StoreHealth health;
 
-  /// A term whose commands are counted, so that the catalog is copied only when it has changed.
+  /// Wraps a leader's term so that its catalog commands are counted. `CatalogCopier` uses the count
+  /// to back up the catalog only when it has changed.
   private record CountedTerm(LeadershipTerm term, CountedCatalog catalog)
       implements LeadershipTerm {
     @Override
@@ -330,6 +331,10 @@ final class MasterRole implements AutoCloseable {
         moreProblems);
   }
 
+  /// Starts the background task that rewrites chunks into other volumes, when their own volume
+  /// can't be converted to their bucket's storage policy. It only runs while all masters respond.
+  /// After each replacement, it asks for an early backup of the catalog, and keeps the old chunks
+  /// until every master knows about the change.
   private Registration rewriteChunks(
       LeadershipTerm term, VolumeController volumes, CatalogCopier copier) {
     ChunkReplacementBarrier replacementBarrier =
@@ -356,6 +361,8 @@ final class MasterRole implements AutoCloseable {
                         : Map.of()));
   }
 
+  /// Creates the task that backs up the catalog into the volumes. It counts both the leader's own
+  /// commands and those that it serves for other nodes as changes.
   private CatalogCopier copier(CountedTerm term, HomeTime time) {
     return new CatalogCopier(
         new CatalogCopier.Places(raft, term.term().catalog(), keyHolder.content(), context.ids()),
@@ -372,6 +379,8 @@ final class MasterRole implements AutoCloseable {
 
   /// Returns the counts of under-replicated and lost files (the ledger) and the store's problems,
   /// or empty if this master isn't the leader.
+  ///
+  /// @param current whether to wait for a fresh count
   Optional<LedgerReport> ledger(boolean current) {
     return Optional.ofNullable(controller)
         .flatMap(volumes ->

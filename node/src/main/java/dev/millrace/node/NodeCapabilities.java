@@ -59,6 +59,9 @@ final class NodeCapabilities implements Supplier<Equipment> {
     }
   }
 
+  /// Returns the current capabilities. Each sandbox level has its own entry, which says whether the
+  /// self-test passed at that level. `COMPLETE` is the entry for the full level, so it is false
+  /// unless that level was tested and passed.
   @Override
   public Equipment get() {
     Map<String, Boolean> sandboxProperties = new HashMap<>();

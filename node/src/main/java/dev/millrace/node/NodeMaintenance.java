@@ -48,8 +48,11 @@ import org.slf4j.LoggerFactory;
 
 /// Runs a standalone node's maintenance: collecting garbage, deleting orphaned chunks, scrubbing,
 /// copying the catalog and deleting old results. Each task is a `Duty`, and runs on a background
-/// thread while the node is up. A final round runs at shutdown, when nothing reads or writes any
-/// more, so that a data directory (home) that is only opened for short commands is maintained too.
+/// thread while the node is up.
+///
+/// A data directory (home) may only ever be opened for short commands, which leave the background
+/// tasks no time to run. A final round of maintenance therefore runs at shutdown, when nothing
+/// reads or writes any more.
 final class NodeMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMaintenance.class);
 
@@ -173,6 +176,8 @@ final class NodeMaintenance {
     return new Expiry(catalog, time, ids, period, inUse).step();
   }
 
+  /// Deletes expired results, jobs and audit entries. Results are normally deleted by `expire`. If
+  /// the catalog doesn't support that yet, `JobCleanup` deletes them instead.
   private static void applyRetention(
       Catalog catalog, HomeTime time, NodeConfig config, IdSource ids) {
 
@@ -185,8 +190,10 @@ final class NodeMaintenance {
   }
 
   /// Runs the final round of maintenance at shutdown, and retries tasks that failed earlier. The
-  /// catalog is first closed to writers. Garbage can then be freed immediately, because no version
-  /// will ever refer to a chunk that the catalog doesn't know.
+  /// catalog is first closed to writers. Garbage can then be freed without the usual grace period,
+  /// because no new version can refer to it.
+  ///
+  /// @param soleWriter asserts that no other process writes to the volumes or the catalog
   void lastRound(SoleWriter soleWriter) {
 
     try {
@@ -198,9 +205,12 @@ final class NodeMaintenance {
     }
   }
 
-  /// Finishes pending erasures, and then closes the catalog to writers. The daily listing of the
-  /// folders shipped with jobs is recorded under the same `Duty` as erasures. It is therefore
-  /// skipped after a failed erasure, because its success would hide that failure.
+  /// Runs the last tasks that write to the catalog, and then closes it to writers. The first task
+  /// finishes pending erasures. The second runs once a day, and records the contents of folders
+  /// that were sent with `--ship`.
+  ///
+  /// Both tasks report their outcome as `Duty.ERASURES`. The second is therefore skipped if the
+  /// first failed, because its success would hide that failure.
   private void finishWrites() {
     try {
       if (duties.runOnce(Duty.ERASURES, erasures()::step) && parts.time().isDailyCleanupDue()) {

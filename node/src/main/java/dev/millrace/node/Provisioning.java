@@ -66,6 +66,10 @@ record Provisioning(StartVariables requested, Terminal terminal) {
     }
   }
 
+  /// Sets the root key. Two kinds of key may not be intended as an administrator's: MinIO's default
+  /// key, and a key from `MINIO_ACCESS_KEY`, which applications also use. The latter is trusted if
+  /// Millrace was started in place of `minio server`. Otherwise, these keys are set only if
+  /// `mayBecomeRoot` is true, which means that the store is empty or already has this root key.
   private void setRoot(FrontendService service, StartVariables.RootKey key) {
     if (key.origin() == Origin.ACCESS_KEY
         && requested.inPlaceOfMinio().isEmpty()

@@ -44,7 +44,8 @@ final class RecoverySession implements AutoCloseable {
   private final HomeTime time;
   private final RecoveryParts parts;
 
-  /// The note that tells the user which parts of the previous state are kept.
+  /// The note that tells the user that the replaced catalog and its chunks are kept, so that the
+  /// recovery can be undone.
   private final String keptStateNote;
 
   private RecoverySession(Home home, Clock clock) {
@@ -90,8 +91,11 @@ final class RecoverySession implements AutoCloseable {
         (catalog, erased) -> RestoredErasures.apply(catalog, erased, keys, ids, clock));
   }
 
-  /// Keeps a restore from bringing back access that was revoked since. Copies the access state from
-  /// the `newest` catalog if there is one, and otherwise suspends access in the restored catalog.
+  /// Prevents a restore from bringing back access that was revoked after the restored state. If the
+  /// `newest` catalog is available, the records that control access are copied from it into the
+  /// restored catalog. Otherwise, access is suspended in the restored catalog.
+  ///
+  /// @param next the restored catalog
   private static Optional<String> keepRevocations(Catalog next, Optional<Catalog> newest) {
     var access = new RestoredAccess(next, StoredKinds.all());
     return newest.isPresent() ? access.copyAccessFrom(newest.get()) : access.suspend();

@@ -17,17 +17,21 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 
-/// Decides which jobs are resumed after a restart. The `plugin-jobs` file in the node's data
-/// directory records the plug-in versions, and the crash count and progress of each resumed job.
+/// Decides which jobs are resumed after a restart. A job is resumed unless one of the following
+/// applies:
 ///
-/// A job isn't resumed if the node crashed twice while running it (out of memory, killed, or a
-/// power cut) and no task was recorded in between, because it might crash the node at every start.
-/// A job that makes progress each time is resumed however often the node crashes. A job whose
-/// plug-in was replaced isn't resumed, because its result would mix the output of two programs.
+/// - The node crashed twice while running it (out of memory, killed, or a power cut), and no task
+///   finished in between. Such a job might crash the node at every start. A job that makes progress
+///   each time is resumed however often the node crashes.
+/// - Its plug-in was replaced after some of its tasks had finished. The result would mix the output
+///   of two programs.
 ///
-/// Nothing is written when a job starts, and a normal stop lists the unfinished jobs. An unfinished
-/// job that is missing from the file was therefore running during a crash. Not thread-safe: the
-/// balancer (job scheduler) checks one job at a time.
+/// The `plugin-jobs` file in the node's data directory records the plug-in versions, and the crash
+/// count and progress of each resumed job. Nothing is written when a job starts, but a normal stop
+/// adds all unfinished jobs to the file. An unfinished job that is missing from the file was
+/// therefore running during a crash.
+///
+/// Not thread-safe: the balancer (job scheduler) checks one job at a time.
 final class UnfinishedJobs implements ResumeRule {
   /// The number of crashes without progress after which a job is still resumed.
   private static final int MAX_CRASHES = 1;

@@ -27,7 +27,7 @@ final class UpService {
   static void run(EmbeddedNode node, Terminal terminal) {
     LogSetup.toTerminal(terminal.context()::variable);
     NodeConfig config = node.config();
-    var _ = node.token(); // Commands need its file as soon as the node listens.
+    var _ = node.token(); // Creates the token file, which commands need once the node listens.
     Provisioning.read(terminal).apply(node.service());
     var binding =
         new ApiListener.Binding(

@@ -48,9 +48,10 @@ public interface Clock {
     return time;
   }
 
-  /// Returns a view of this clock whose monotonic time is slowed down by the factor of [#stretch].
-  /// Use it to decide that another node is late, but never for a safety guarantee. Its [#nanoTime]
-  /// isn't comparable with this clock's, and may step back slightly when the factor rises.
+  /// Returns a view of this clock whose monotonic time runs slower while the machine is overloaded,
+  /// by the same factor that [#stretch] applies. Use it to decide that another node is late, but
+  /// never for a safety guarantee. Its [#nanoTime] isn't comparable with this clock's, and may step
+  /// back slightly when the factor rises.
   default Clock paced() {
     return this;
   }

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /// Recognises the folders in which any Millrace node keeps its own data: a home (the node's data
-/// directory), a storage disk or a catalog (the metadata database). Users' files must never be read
-/// from or written to such a folder. Thread-safe.
+/// directory), a storage disk or a catalog (the metadata database). Each is recognised by a marker
+/// file. Users' files must never be read from or written to such a folder. Thread-safe.
 ///
 /// An instance caches its results for recently seen folders. This matters when a user downloads a
-/// stored copy of a data folder: the destination is still treated as an ordinary folder after the
-/// copy's marker file has been written to it.
+/// stored copy of a data folder. The download writes a marker file into the destination, but the
+/// cached result still shows an ordinary folder, so the download can continue.
 public final class DataFolders {
   /// The cache size, which exceeds the depth of any path.
   private static final int CACHED_FOLDERS = 4096;

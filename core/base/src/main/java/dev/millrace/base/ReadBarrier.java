@@ -3,13 +3,13 @@ package dev.millrace.base;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers the read barrier that a query of the catalog (the replicated metadata database) has
-/// passed, so that the next query in the same [ReadScope] can skip it. Not thread-safe.
+/// Remembers the outcome of a read barrier, so that the next query of the catalog (the replicated
+/// metadata database) in the same [ReadScope] can skip the barrier. Not thread-safe.
 ///
-/// A read barrier prevents stale reads. Before a master responds to a query, it learns from a
-/// quorum which log entry its replica must have applied, and waits for that entry. The result holds
-/// only for that replica. Another replica may lag behind what this one has already returned, so it
-/// must pass its own barrier.
+/// A *read barrier* is a wait that prevents stale reads. Before a master responds to a query, it
+/// learns from a quorum which log entry its replica must have applied, and waits for that entry.
+/// The outcome holds only for that replica. Another replica may lag behind what this one has
+/// already returned, so it needs a barrier of its own.
 public final class ReadBarrier {
   /// The outcome of a barrier.
   ///

@@ -7,10 +7,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the catalog queries of one request share a [ReadBarrier]. A read barrier is a round trip to
-/// a quorum of masters, which ensures that the replica being read is up to date. See decision 246.
+/// Lets the catalog queries of one request share a read barrier. A read barrier is a wait for a
+/// round trip to a quorum of masters, which ensures that the replica being read is up to date. A
+/// [ReadBarrier] object remembers the outcome, so that later queries can skip the wait. See
+/// decision 246.
 ///
-/// The first query in a scope passes a barrier, and later ones read the latest state of the same
+/// The first query in a scope waits for a barrier, and later ones read the latest state of the same
 /// replica. The barrier begins after the request has arrived, so every query sees all writes that
 /// were acknowledged before the request.
 ///
@@ -19,12 +21,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - when this thread may have learned of a write ([#expire]), because it has executed a catalog
 ///   command, called another process, paused, or taken a value from a background task;
-/// - when another thread may pass on such knowledge ([#expireAll]), because it has executed a
-///   catalog command, cleared a cache, or got a response from a different replica;
+/// - when another thread may have learned of a write and could tell this one ([#expireAll]),
+///   because it has executed a catalog command, cleared a cache, or got a response from a different
+///   replica;
 /// - after [#MAX_AGE].
 ///
 /// A scope belongs to one thread, and other threads don't inherit it. Outside a scope, every query
-/// passes its own barrier.
+/// waits for its own barrier.
 public final class ReadScope {
   /// A revoked permission must take effect within this time, even in a slow request.
   private static final Duration MAX_AGE = Duration.ofSeconds(1);
@@ -58,8 +61,8 @@ public final class ReadScope {
         : ScopedValue.where(CURRENT, new ReadScope(clock)).call(work::get);
   }
 
-  /// Runs one catalog query, passing it the scope's barrier if that is still valid, and otherwise
-  /// an empty one.
+  /// Runs one catalog query. The query receives the scope's `ReadBarrier` if that is still valid.
+  /// Otherwise it receives an empty one, in which it records the barrier that it waits for.
   public static <R> R query(Function<ReadBarrier, R> query) {
     ReadScope scope = current().orElseGet(() -> new ReadScope(Clock.system()));
     Shared used =
@@ -87,23 +90,23 @@ public final class ReadScope {
         .orElse(0L);
   }
 
-  /// Makes the next query of this thread pass a new barrier.
+  /// Makes the next query of this thread wait for a new barrier.
   public static void expire() {
     current().ifPresent(scope -> scope.shared = null);
   }
 
-  /// Makes the next query of every thread in this process pass a new barrier.
+  /// Makes the next query of every thread in this process wait for a new barrier.
   public static void expireAll() {
     GENERATION.incrementAndGet();
   }
 
-  /// Ends the current scope early, so that each further query passes its own barrier.
+  /// Ends the current scope early, so that each further query waits for its own barrier.
   public static void end() {
     current().ifPresent(scope -> scope.ended = true);
   }
 
-  /// Runs `work`, and adds the barriers that this thread passes meanwhile to `count`, whether they
-  /// are in a scope or not.
+  /// Runs `work`, and increments `count` for each barrier that this thread waits for meanwhile,
+  /// inside or outside a scope.
   public static <R> R counting(AtomicLong count, Supplier<R> work) {
     return ScopedValue.where(BARRIER_COUNT, count).call(work::get);
   }

@@ -50,7 +50,8 @@ public final class JobLogReader {
   /// these polls take twice that long.
   private static final int STOPPING_POLLS = 20;
 
-  /// Listing a large job's stored logs may take at most `1 / LISTING_SHARE` of the elapsed time.
+  /// Limits the cost of following a large job: listing its stored logs may take at most `1 /
+  /// LISTING_SHARE` of the elapsed time.
   private static final int LISTING_SHARE = 10;
 
   /// Identifies one attempt's log. Attempt ids start again when a standalone node restarts, so the
@@ -104,8 +105,8 @@ public final class JobLogReader {
     read(sink);
   }
 
-  /// Delivers new output. A worker lists an attempt as running until its log is stored, so fetching
-  /// the running tasks before the stored logs misses no attempt.
+  /// Delivers new output. It fetches the running tasks first and the stored logs second. That order
+  /// misses no attempt, because a worker lists an attempt as running until its log is stored.
   ///
   /// @return whether any task is running
   private boolean poll(boolean isFinalRead, Consumer<LogLine> sink) {

@@ -40,9 +40,12 @@ final class LogCursor {
     return position;
   }
 
-  /// Delivers the lines in a range of the log that haven't been delivered yet. A line also ends
-  /// where the task moved on to its next input. An empty line is delivered only if it is a real
-  /// blank line, rather than the second half of `\r\n`, or if it has skipped output to report.
+  /// Delivers the lines in a range of the log that haven't been delivered yet. Besides a line
+  /// terminator, the point where the task moved on to its next input also ends a line.
+  ///
+  /// The `\n` of a `\r\n` doesn't produce an empty line. An empty line is delivered only if the
+  /// task really wrote a blank line, or if output was skipped before it, so that the gap is
+  /// reported.
   ///
   /// @param isLastRange whether no further range will follow
   void read(TaskLog log, boolean isLastRange, Consumer<LogLine> sink) {

@@ -79,9 +79,9 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
                 || proxies.contains(it.getKey()));
     EndPoint victim = null;
     // `counts` now holds only the addresses that exceed their share, so every other address has a
-    // count of 0. A victim's count must be higher than this starting value. Starting at 0 therefore
-    // spares the other addresses. Starting at -1 allows them too, which is done if no address
-    // exceeds its share or the port is full.
+    // count of 0. A connection can be evicted only if its address's count is higher than
+    // `victimAddressCount`. The starting value is normally 0, which protects addresses within their
+    // share. It is -1, which protects none, if no address exceeds its share or the port is full.
     int victimAddressCount = counts.isEmpty() || addresses.size() >= limits.connections() ? -1 : 0;
     for (EndPoint waiting : deadlineNanos.keySet()) {
       int count = counts.getOrDefault(addresses.get(waiting), 0);

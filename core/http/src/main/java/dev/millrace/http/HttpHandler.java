@@ -18,9 +18,10 @@ public interface HttpHandler {
     return false;
   }
 
-  /// Whether each GET and HEAD request runs in a [dev.millrace.base.ReadScope], so that its catalog
-  /// queries need only one check that the catalog replica is up to date (a read barrier). A
-  /// streamed response of unknown length ends the scope.
+  /// Whether each GET and HEAD request runs in a [dev.millrace.base.ReadScope]. Before a catalog
+  /// query runs, the catalog normally checks that its replica is up to date (a read barrier).
+  /// Within the scope, all queries share one such check. A streamed response of unknown length ends
+  /// the scope.
   default boolean sharesReadBarrier() {
     return false;
   }

@@ -31,6 +31,10 @@ import org.eclipse.jetty.util.Blocker;
 import org.jspecify.annotations.Nullable;
 
 /// Implements [Exchange] for one Jetty request and its response.
+///
+/// A handler may respond before it has read the whole request body. The rest of the body is then
+/// either *drained* (read and discarded, see `LingeringClose`), or left unread when the connection
+/// closes.
 final class JettyExchange implements Exchange {
   private final Request request;
   private final org.eclipse.jetty.server.Response response;
@@ -48,7 +52,8 @@ final class JettyExchange implements Exchange {
   private boolean responded;
   private boolean hasUnreadBody;
 
-  /// Whether sending an interim response has failed. Jetty accepts no further response after that.
+  /// Whether sending an interim response (103 Early Hints, see `announce`) has failed. Jetty
+  /// accepts no further response after that.
   private boolean interimResponseFailed;
 
   JettyExchange(
@@ -330,7 +335,7 @@ final class JettyExchange implements Exchange {
       int status, Map<String, String> headers, OptionalLong length, BodyWriter writer) {
     begin(status, headers);
     if (length.isEmpty()) {
-      ReadScope.end(); // A stream may go on for hours, and must show current data.
+      ReadScope.end(); // Stop sharing a read barrier: a long stream must show current data.
     }
     length.ifPresent(bytes -> response.getHeaders().put(HttpHeader.CONTENT_LENGTH, bytes));
     if (isHead()) {
@@ -347,8 +352,8 @@ final class JettyExchange implements Exchange {
     try {
       writer.writeTo(out);
       out.finish();
-      // Only here is it certain that no write is pending. After a failure, the buffer is left to
-      // the garbage collector.
+      // Return the buffer to the pool only after success, when no write can still be using it.
+      // After a failure, it is left to the garbage collector.
       buffers.giveBack(buffer);
     } catch (IOException e) {
       throw receiverGone(e);
@@ -401,8 +406,10 @@ final class JettyExchange implements Exchange {
     return request.getConnectionMetaData().getConnection().getEndPoint();
   }
 
-  /// Whether to drain the rest of the request body after responding. A client that is still waiting
-  /// for `100 Continue` sends no body.
+  /// Whether to drain the rest of the request body after responding. This is done if the handler
+  /// asks for it, or if the request came through a proxy, which could otherwise lose the response.
+  /// It is skipped if the client is still waiting for `100 Continue`, because such a client sends
+  /// no body.
   private boolean drainsRequestBody() {
     HttpFields headers = request.getHeaders();
     return (drainsRequestBody || headers.contains(HttpHeader.X_FORWARDED_FOR))

@@ -18,8 +18,8 @@ final class LingeringClose {
 
   private LingeringClose() {}
 
-  /// Discards what has arrived, and returns whether the body has ended. Unlike
-  /// [Request#consumeAvailable], it leaves the rest readable.
+  /// Discards the part of the body that has already arrived, and returns whether that was all of
+  /// it. Unlike [Request#consumeAvailable], this method leaves the rest readable.
   static boolean discardAvailable(Request request) {
     for (int i = 0; i < READS_BEFORE_RESPONSE; i++) {
       Content.Chunk chunk = request.read();

@@ -23,6 +23,10 @@ import org.slf4j.LoggerFactory;
 
 /// Runs each request on its own virtual thread, and limits their number. It also turns exceptions
 /// into error responses, and writes the access log.
+///
+/// A *read barrier* is a round trip to a quorum of masters, which ensures that a catalog query sees
+/// current data. A handler may let the queries of one GET or HEAD request share a barrier (see
+/// `ReadScope`). The access log shows how many barriers each request needed.
 final class RequestRunner extends Handler.Abstract {
   private static final Logger LOG = LoggerFactory.getLogger(RequestRunner.class);
   private static final Logger ACCESS = LoggerFactory.getLogger("millrace.access");
@@ -68,7 +72,8 @@ final class RequestRunner extends Handler.Abstract {
 
   @Override
   public boolean handle(Request request, Response response, Callback callback) {
-    // A handler that waits on purpose is not idle. Reads and writes have their own timeouts.
+    // Ignore the connection's idle timeout while the handler runs, because it may be waiting on
+    // purpose. Reads and writes have their own timeouts.
     request.addIdleTimeoutListener(_ -> false);
     long start = Clock.system().nanoTime();
     JettyExchange exchange =

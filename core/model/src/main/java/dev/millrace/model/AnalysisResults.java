@@ -44,7 +44,10 @@ public final class AnalysisResults {
     return path.replaceFirst("(?<=^|/)(?:charts/\\d+\\.levels|pictures/\\d+\\.png|[^/]*)$", "");
   }
 
-  /// Whether a file is part of an analysis result, or is a summary of several results.
+  /// Whether a file is part of an analysis result, or is a summary of several results. A
+  /// `cohort.csv` or `report.json` is recognized by its own beginning. Any other file must have the
+  /// name of a result file, and its result folder must contain a `rejects.csv` with the expected
+  /// header.
   ///
   /// @param head returns the first [#HEAD_BYTES] of a file as text, or an empty string if the file
   ///   doesn't exist

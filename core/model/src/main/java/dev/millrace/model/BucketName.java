@@ -46,8 +46,8 @@ public record BucketName(String value) implements Comparable<BucketName> {
     }
   }
 
-  // This avoids a regular expression. Every catalog row that is read contains a bucket name, and
-  // matching a pattern took 5% of the time of a small get.
+  // Don't use a regular expression here. Every catalog row that is read contains a bucket name, and
+  // matching a pattern took 5% of the time to download a small file.
   private static boolean valid(String value) {
     if (value.length() < MIN_LENGTH || value.length() > MAX_LENGTH) {
       return false;

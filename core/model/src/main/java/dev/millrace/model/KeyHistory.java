@@ -48,11 +48,13 @@ public record KeyHistory(List<Listed> entries) {
   /// currently deleted, that is all of them. Otherwise a newer file has reused the key, and only
   /// the entries of earlier, deleted files are returned.
   ///
-  /// If a deleted file's last content also appears in the newer file's history, the file counts as
-  /// restored and is omitted. If an earlier version was restored, only the versions after it count
-  /// as deleted. For example, if A, B and a delete marker were followed by a restore of A, the
-  /// trash has the marker and B. Empty versions are ignored for that second test, because many
-  /// programs create each file empty.
+  /// A deleted file counts as restored, and is omitted, if its last content also appears in the
+  /// newer file's history.
+  ///
+  /// If one of its earlier versions was restored instead, only the versions after that one count as
+  /// deleted. For example, if A, B and a delete marker were followed by a restore of A, the trash
+  /// has the marker and B. An empty earlier version never counts as restored, because many programs
+  /// create each file empty.
   public List<Listed> trash() {
     if (newest().deleteMarker()) {
       return entries;

@@ -89,7 +89,8 @@ public final class KeySelection {
     return pattern.isPresent();
   }
 
-  /// Whether the name refers to the contents of a folder or bucket.
+  /// Whether the name refers to everything under a folder or bucket, because it ends with `/` or is
+  /// empty.
   public boolean under() {
     return name.isEmpty() || name.endsWith("/");
   }
@@ -121,7 +122,8 @@ public final class KeySelection {
 
   private boolean nameMatches(String key) {
     if (pattern.isPresent()) {
-      // `d/*` selects the contents of the folder, but not the folder marker `d/`.
+      // A key is selected if it matches the pattern itself, or if it is inside a folder that
+      // matches. `d/*` selects the contents of `d`, but not the folder marker `d/`.
       return (!under() && (!key.endsWith("/") || name.endsWith("**")) && pattern.get().matches(key))
           || ((under() || reach == Reach.TREE) && matchingFolder(key).isPresent());
     }
@@ -183,10 +185,12 @@ public final class KeySelection {
     return key.substring(pathBegin);
   }
 
-  /// Returns the destination key for a selected object. If the target is a folder (a bucket, or a
-  /// path that ends with `/`), the object keeps its path inside that folder. Any other target is a
-  /// new name for the selected file or folder, and a folder's objects are placed under the new
-  /// name.
+  /// Returns the destination key for a selected object.
+  ///
+  /// If the target is a folder (a bucket, or a path that ends with `/`), the object keeps its path
+  /// inside that folder. Any other target is a new name for the selected file or folder. For
+  /// example, if the folder `a/b` is selected, its object `a/b/c` goes to `x/b/c` for the target
+  /// `x/`, and to `x/c` for the target `x`.
   public String at(String target, String key) {
     if (target.isEmpty() || target.endsWith("/")) {
       return target + path(key);

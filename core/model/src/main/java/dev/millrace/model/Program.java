@@ -53,7 +53,8 @@ public sealed interface Program {
   Program with(ProgramSettings other);
 
   /// Whether the program uses a feature that release 0.1 lacks. Release 0.1 ignores unknown fields,
-  /// so such a program is sent and stored in a form that it rejects instead.
+  /// and would run such a program without the feature. To prevent that, the program is sent and
+  /// stored in a form that release 0.1 rejects.
   default boolean extended() {
     return !settings().equals(ProgramSettings.NONE);
   }

@@ -6,8 +6,7 @@ import java.util.List;
 /// node's stored chunks.
 ///
 /// @param damaged one line per damaged chunk, giving its file and offset. A very long list is
-///   truncated. If any damage remains unrepaired, the list has more than `repaired` lines, even
-///   when truncated
+///   truncated. Even then, `damaged.size() > repaired` holds if any damage remains unrepaired
 /// @param repaired how many of the listed chunks were replaced with a copy from another node
 /// @param damagedCount the total number of damaged chunks, whether listed or not
 /// @param repairedCount the total number of chunks that were replaced

@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One step of a workflow: a command that runs in a container image, as with `docker run`. Its
-/// *binds* mount stored files and folders at paths of its choice. It runs once, and one commit
-/// publishes what it changed, whatever its exit status. See decisions 254 and 255.
+/// *binds* mount stored files and folders at paths that the step specifies. The command runs once.
+/// Whatever its exit status, the files that it changed are then published in one commit. See
+/// decisions 254 and 255.
 ///
 /// @param name a display name, or empty
 /// @param run identifies the workflow run that the step belongs to, or empty

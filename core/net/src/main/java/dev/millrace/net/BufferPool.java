@@ -26,9 +26,9 @@ import java.util.concurrent.locks.ReentrantLock;
 ///
 /// Idle buffers are kept for reuse until the JVM needs their memory for something else.
 public final class BufferPool {
-  /// Buffer sizes, measured in frames, the fixed-size blocks in which chunks are encrypted. The
-  /// second number is the share of the budget, in tenths, up to which buffers of that size are
-  /// lent.
+  /// Buffer sizes. The first number is the size in frames, the fixed-size blocks in which chunks
+  /// are encrypted. The second is a limit in tenths of the budget: a buffer of that size is lent
+  /// only if total usage stays within it.
   public enum Size {
     SMALL(1, 10),
     MEDIUM(8, 9),

@@ -14,11 +14,13 @@ import java.util.Optional;
 /// the process uses [Catalog] instead. Thread-safe; calls block.
 public interface CatalogMaster extends AutoCloseable {
   /// Executes a command, unless it has already been executed under this id. The outcome is the same
-  /// either way, except that a returned volume, job, or copied or published version is in its
-  /// current state.
+  /// either way, with one exception: if the result is a volume, a job, or a copied or published
+  /// version, a repeat returns its current state.
   ///
   /// Fails like [Catalog#execute]. A failure of kind USER, or STALE_EPOCH, is the command's final
-  /// outcome. Any other failure describes only this call, not earlier calls with the same id.
+  /// outcome. Any other failure describes only this call, so an earlier call with the same id may
+  /// still have executed the command.
+  ///
   /// NO_SUCH_SESSION means that the catalog has forgotten the session or the outcome of this
   /// command. NOT_LEADER means that this master isn't the leader and this call executed nothing;
   /// [#leader] may know which master is.
@@ -29,9 +31,11 @@ public interface CatalogMaster extends AutoCloseable {
   /// Runs a query with the guarantees of [Catalog#query].
   <R> R query(CatalogQuery<R> query);
 
-  /// Runs a query, reusing `barrier` if this master's replica has already passed it. Otherwise the
-  /// query passes a new read barrier, and records it in `barrier`. A read barrier confirms that the
-  /// replica has applied everything that was committed before it.
+  /// Runs a query, skipping the read barrier if possible. A *read barrier* is a wait until this
+  /// master's replica has applied everything that a quorum had committed.
+  ///
+  /// `barrier` remembers the outcome of an earlier wait. If that wait was on this replica, the
+  /// query runs at once. Otherwise the query waits, and stores the new outcome in `barrier`.
   default <R> R query(CatalogQuery<R> query, ReadBarrier barrier) {
     barrier.set(Optional.empty());
     return query(query);

@@ -33,6 +33,9 @@ public final class CommandSender {
   private final IdSource ids;
   private final Duration pause;
   private final AtomicReference<@Nullable CommandNumbers> session = new AtomicReference<>();
+
+  /// Once this is set, a command whose response was lost fails with TIMEOUT instead of being
+  /// resent.
   private volatile boolean closed;
 
   public CommandSender(CatalogMaster master, Clock clock, IdSource ids) {
@@ -52,10 +55,12 @@ public final class CommandSender {
     try {
       return executeInSession(command);
     } finally {
-      // Expire cached read barriers (see `ReadScope`), so that later queries see this change. Other
-      // threads may learn of the change through a cache, a lock or a result, so their barriers must
-      // expire too. An upload is the exception: only its own client learns of it, and a busy
-      // gateway commits too many uploads to expire all barriers each time.
+      // Later queries must see this change, so they must not skip the check that their catalog
+      // replica is up to date (the read barrier; see `ReadScope`). This applies to all threads,
+      // because others may learn of the change through a cache, a lock or a result.
+      //
+      // For an upload, only this request's barrier is expired. Only the uploading client learns of
+      // the change, and a busy gateway commits too many uploads to expire all barriers each time.
       if (isUpload(command)) {
         ReadScope.expire();
       } else {
@@ -82,9 +87,10 @@ public final class CommandSender {
     }
   }
 
-  /// Returns this process's session, and starts one if necessary.
+  /// Returns this process's session, and starts one if necessary. A new session's id consists of
+  /// the catalog's session count and a random number.
   ///
-  /// @param forgotten a session that the catalog has forgotten, and that must be replaced
+  /// @param forgotten a session that the catalog has forgotten, and that must be replaced, or null
   private CommandNumbers session(@Nullable CommandNumbers forgotten) {
     CommandNumbers current = session.get();
     if (current != null && current != forgotten) {

@@ -55,8 +55,8 @@ public interface StorageNodes {
 
   /// Creates the context for a call that starts now.
   ///
-  /// @param timeoutNanos how long the call may go without progress. Ignored if the node is
-  ///   [Reachability#SELF]
+  /// @param timeoutNanos how long the call may go without progress. It is lengthened while this
+  ///   machine is overloaded, and ignored if the node is [Reachability#SELF]
   default ChunkContext context(NodeId node, long epoch, long timeoutNanos) {
     Duration timeout = Clock.system().stretch(Duration.ofNanos(timeoutNanos));
     return reachability(node) == Reachability.SELF

@@ -39,7 +39,8 @@ public record ErrorResponse(
     return status == 501 || status == 405 || code.equals("NotImplemented");
   }
 
-  /// Whether the access key is valid, but lacks permission for this request.
+  /// Whether the access key is valid, but lacks permission for this request. `failure` maps such a
+  /// 403 to BAD_INPUT, whereas it maps invalid credentials to ACCESS_DENIED.
   public boolean denied() {
     return status == 403 && !archived() && failure().code() == ErrorCode.BAD_INPUT;
   }

@@ -43,8 +43,8 @@ public final class S3Client {
   /// The pauses between this many attempts take about three minutes.
   static final int ATTEMPTS = 41;
 
-  /// The lower limit on attempts that applies if the server has never responded, or if the attempts
-  /// run into [#IDLE_TIMEOUT].
+  /// The smaller number of attempts that is allowed if the server has never responded, or if the
+  /// attempts run into [#IDLE_TIMEOUT].
   static final int FEW_ATTEMPTS = 5;
 
   /// How many consecutive requests must exhaust their retries to indicate an outage. One isn't

@@ -19,11 +19,18 @@ public final class DateOrder {
   private static final long MAX_MIDNIGHT_GAP_MICROS = 3_600_000_000L;
 
   private final Occurrences ambiguousDates = new Occurrences();
+
+  /// The orders that some date requires, because it is valid only with the day first, or only with
+  /// the month first.
   private final Set<TimeFormat> provenOrders = EnumSet.noneOf(TimeFormat.class);
+
+  /// The orders in which two successive rows with different dates are at most an hour apart, as
+  /// when a recording passes midnight.
   private final Set<TimeFormat> ordersWithoutJump = EnumSet.noneOf(TimeFormat.class);
 
-  /// The order of the latest date whose text shows it, such as one with a month name. It is used if
-  /// at most a tenth of the dates are ambiguous and none of them reveals an order.
+  /// The order of the most recent date whose text shows its order, such as a date with a month
+  /// name. This order is chosen if at most a tenth of the dates are ambiguous, and none of those
+  /// reveals an order.
   private TimeFormat explicitOrder = TimeFormat.YEAR_FIRST;
 
   private boolean yearMayBeFirst = true;

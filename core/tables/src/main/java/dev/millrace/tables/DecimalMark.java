@@ -40,7 +40,10 @@ public final class DecimalMark {
     }
   }
 
-  /// Counts a cell that is a number with either mark.
+  /// Counts a cell that is a number with either mark. A number such as `1.250` or `1,250` is
+  /// counted as unclear if its mark is the unusual one for the file, because that mark may group
+  /// thousands. The usual decimal mark is the comma in a file separated by semicolons, and the
+  /// point in any other file.
   public void addNumber(long line, String number) {
     boolean comma = number.indexOf(',') >= 0;
     if (comma || number.indexOf('.') >= 0) {
@@ -64,10 +67,12 @@ public final class DecimalMark {
         : '.';
   }
 
-  /// Returns a question for the user if the decimal mark is unclear. Besides the cases in the class
-  /// comment, this happens in a comma-separated file whose numbers seem to have decimal commas:
-  /// either within quoted cells, or because more than 5% of the rows have extra cells as a split
-  /// number would cause.
+  /// Returns a question for the user if the decimal mark is unclear.
+  ///
+  /// Besides the cases in the class comment, this happens in a comma-separated file whose numbers
+  /// seem to have decimal commas. Such numbers may be inside quoted cells. If they aren't quoted,
+  /// each is split into two cells, so the question is also raised if more than 5% of the rows have
+  /// such extra cells.
   public Optional<FormatQuestion> question() {
     long unambiguousCount = points.count() + commas.count();
     if (dialect.decimal().isPresent()) {

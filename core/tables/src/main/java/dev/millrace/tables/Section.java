@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// @param columns the table column for each cell position
 /// @param minCells the minimum cells per row, which is less than the number of columns if most rows
 ///   omit their last cells
-/// @param paddedCells the only cell count at which a row may have extra empty cells at its end, or
-///   [#ANY] if every count is allowed
+/// @param paddedCells the number of cells that a row must have if it ends with extra empty cells,
+///   or [#ANY] if any number of extra empty cells is accepted
 /// @param tableWidth the number of columns under all headers together
 /// @param inPlace whether the cells are already in the table's column order
 record Section(
@@ -51,10 +51,11 @@ record Section(
             .count();
     long shorter =
         sectionRows.stream().filter(cells -> cells.size() < width && cells.size() > 1).count();
-    // If most rows are shorter than the header, accept any row with two cells or more. Trailing
-    // empty cells are harmless, except in a comma-separated file, where a decimal comma may have
-    // shifted the cells. There they are accepted only if 90% of the rows have the same number of
-    // them.
+    // If most rows are shorter than the header, accept any row with two cells or more.
+    //
+    // Extra empty cells at the end of a row are normally harmless. In a comma-separated file,
+    // however, they may mean that a decimal comma has shifted the cells. Such a file may have them
+    // only if 90% of its rows have the same number of them.
     return new Section(
         IntStream.range(0, width).boxed().toList(),
         shorter * 2 > sectionRows.size() && shorter > 2 ? 2 : width,

@@ -16,10 +16,13 @@ final class Separator {
 
   private Separator() {}
 
-  /// Returns the character that splits the most lines into the same number of cells. A comma can be
-  /// a decimal mark, so it normally has to beat the others by 25%. A space is chosen only if at
-  /// least 80% of the lines lack the best other candidate. A single column of numbers with decimal
-  /// commas gets a semicolon, so that the numbers aren't split.
+  /// Returns the character that splits the most lines into the same number of cells, with three
+  /// exceptions:
+  ///
+  /// - A comma can also be a decimal mark, so it normally has to beat the other candidates by 25%.
+  /// - A space is chosen only if at least 80% of the lines don't contain the best other candidate.
+  /// - A single column of numbers with decimal commas gets a semicolon, so that the numbers aren't
+  ///   split.
   ///
   /// For example, the line `1,5;2,5` splits at either character. If all lines are like it, the
   /// comma isn't 25% ahead, so the semicolon wins. The lines `0,05` and `1,5` are taken as a single

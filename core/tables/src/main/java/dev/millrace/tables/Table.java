@@ -231,9 +231,14 @@ public final class Table {
     }
   }
 
-  /// Whether a row in the middle of the file is another header. It must contain no numbers or times
-  /// other than known column names, and must either repeat the first header, have two known names,
-  /// or have one known name and one that the caller expects.
+  /// Whether a row in the middle of the file is another header. A *known* name is one that the
+  /// table already has. A header contains no numbers or times, unless they are known names. It must
+  /// also meet one of these conditions:
+  ///
+  /// - It repeats the first header.
+  /// - It has at least two known names.
+  /// - It has one known name among several, and at least one of its names is a typical column name
+  ///   according to `hints`.
   private boolean isHeader(Rows.Line line) {
     if (start.names().isEmpty() || isPlainlyData(line.text())) {
       return false;

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The first rows of a general-purpose table, as queries and previews read it. Unlike a recording
-/// of measurements, for which `TableStart` is designed, such a table may contain free text and rows
-/// without numbers. The title is any text above the header.
+/// The first rows of a general-purpose table, as queries and previews read it. Such a table may
+/// contain free text and rows without numbers. `TableStart` alone isn't enough for it, because that
+/// class is designed for recordings of measurements. The *title* is any text above the header.
 ///
 /// @param rows the non-empty rows; at least one
 /// @param first the first of those rows after the title
@@ -62,8 +62,9 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
   }
 
   /// Finds the first row after the title. [TableStart] looks for the header of a recording, whose
-  /// rows all contain numbers, so in other tables it can mistake text rows for a title. Here, any
-  /// row as wide as the table ends the title.
+  /// rows all contain numbers, so in other tables it can mistake text rows for a title. Here, the
+  /// first row that is as wide as the table and isn't a comment or setting ends the title. The
+  /// exception is a title that is clearly separated from the header by a blank line.
   private static Rows.Line firstRow(List<Rows.Line> rows, TableStart start) {
     int title = Math.min(start.title().size(), rows.size() - 1);
     int width = filledWidth(rows.get(title).cells());

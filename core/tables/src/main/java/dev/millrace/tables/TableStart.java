@@ -11,9 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The first rows of a table file, divided into its title, header and data. The title is everything
-/// above the header, such as a device's name and settings. A cell that is a number or a time is
-/// called a value, and data rows are recognised by where they have values.
+/// The first rows of a table file, divided into its title, header and data. The *title* is
+/// everything above the header, such as a device's name and settings. A cell that is a number or a
+/// time is called a *value*, and data rows are recognised by where they have values.
+///
+/// The caller's `HeaderHints` help to find the header. An *expected* name is a typical column name,
+/// and a *measurement* is the name of a column that the caller wants to read.
 ///
 /// @param names the column names as written; empty if the table has no header
 /// @param units the row of units under the names; empty if there is none
@@ -51,9 +54,10 @@ public record TableStart(
     return names.stream().anyMatch(hints::expects) && names.stream().anyMatch(hints::isMeasurement);
   }
 
-  /// Looks for a better header after a block of settings, which can be longer than the table or
-  /// look like one. The real header is then a row with an expected name and a measurement, followed
-  /// by a matching row of values. Returns this instance if there is none.
+  /// Looks for a better header further down, unless the current header already has an expected name
+  /// and a measurement. This is needed because a block of settings can be longer than the table, or
+  /// look like a table itself. The better header must have an expected name and a measurement, and
+  /// be followed by rows of values. Returns this instance if there is none.
   public TableStart orAfterSettings(
       String file, Rows.Opener table, HeaderHints hints, Runnable checkCancelled)
       throws IOException {
@@ -83,7 +87,8 @@ public record TableStart(
   }
 
   /// Whether the rows before a later header are a title, rather than data under an earlier header
-  /// of the same table.
+  /// of the same table. They count as data if both headers begin with the same name, or if at least
+  /// two of them have values in the same columns as the first row under the later header.
   private boolean isTitleOf(TableStart later, HeaderHints hints) {
     if (later.data.size() < 2
         || (!names.isEmpty()
@@ -201,12 +206,16 @@ public record TableStart(
         .orElse(0);
   }
 
-  /// The search for the header. It finds the shape that most rows have, and then the column names
-  /// above the first run of such rows.
+  /// The search for the header. It first finds the shape of a data row: the number of cells that
+  /// most rows have, and the column of their first value. The data starts at the first run of rows
+  /// with that shape. The header is then the row above the data that scores highest as a list of
+  /// column names.
   private static final class Search {
     private final List<Rows.Line> rows;
     private final HeaderHints hints;
     private final int rowCells;
+
+    /// The number of cells in a typical data row, up to its last non-empty cell.
     private final int filledCells;
 
     /// The column in which most rows have their first number or time, or -1 if the table contains
@@ -290,8 +299,12 @@ public record TableStart(
           .orElse(best);
     }
 
-    /// Scores a row as a header candidate, with 0 for a row that can't be one. A row with an
-    /// expected name outranks all others.
+    /// Scores a row as a header candidate, with 0 for a row that can't be one. A row with more
+    /// names scores higher, and a row with an expected name outranks all others. A row that mixes
+    /// names with column numbers gets the lowest positive score, as does the header of a table with
+    /// one column.
+    ///
+    /// @param afterData whether a data row comes before this row
     private int score(int row, boolean afterData) {
       List<String> cells = names(rows.get(row));
       List<String> names = cells.stream().filter(cell -> !cell.isEmpty()).toList();
@@ -333,6 +346,8 @@ public record TableStart(
           : 0;
     }
 
+    /// Whether a row holds units for the column names above it, or is just a rule of `-` or `=`
+    /// characters.
     boolean isUnits(int row) {
       if (row == 0 || row >= rows.size()) {
         return false;

@@ -16,9 +16,10 @@ public final class Crc {
   /// that makes `crc` match. Returns the byte's index within the range, or returns -1 and changes
   /// nothing if no single-byte change works.
   ///
-  /// A wrong correction is unlikely in a range as short as a header. Several bytes would have to be
-  /// damaged so that the result differs from another valid header in only one byte (1 in 100,000),
-  /// and that header would also have to pass the caller's field checks.
+  /// A wrong correction is unlikely in a range as short as a header. It would take damage to
+  /// several bytes that happens to leave the header one byte away from a matching checksum, which
+  /// has a chance of 1 in 100,000. The wrongly corrected header would then still have to pass the
+  /// caller's field checks.
   public static int correctByte(byte[] bytes, int offset, int length, int crc) {
     for (int i = offset; i < offset + length; i++) {
       byte found = bytes[i];

@@ -69,10 +69,15 @@ final class CsrfGuard implements HttpHandler {
     return basePath;
   }
 
-  /// Rejects a cross-site request. A request passes if the browser marks it as same-origin or
-  /// user-initiated, and fails if it has another site's `Origin`. Otherwise reads are allowed. A
-  /// write that the browser marks as cross-site needs a bearer token and no cookie, and any write
-  /// with a cookie needs an `Origin` header.
+  /// Rejects a cross-site request. The checks apply in this order:
+  ///
+  /// 1. The request passes if the browser's `Sec-Fetch-Site` header marks it as same-origin or
+  ///    user-initiated.
+  /// 2. It fails if it has another site's `Origin`.
+  /// 3. Any other read passes.
+  /// 4. A write that `Sec-Fetch-Site` marks as coming from another site needs a bearer token and no
+  ///    cookie.
+  /// 5. Any write with a cookie needs an `Origin` header.
   private void checkSite(Exchange exchange, String authority) {
     Optional<String> fetchSite = exchange.header("Sec-Fetch-Site");
     if (fetchSite
@@ -99,7 +104,8 @@ final class CsrfGuard implements HttpHandler {
   }
 
   /// Returns whether an origin is this node's own. An HTTPS origin is accepted even on a plain
-  /// connection, because the request may have passed through a TLS proxy that isn't configured.
+  /// connection, because the request may have passed through a TLS proxy that the node's settings
+  /// don't mention.
   private boolean isOwnOrigin(String origin, String authority, boolean secure) {
     return origin.equalsIgnoreCase("https://" + authority)
         || (!secure && origin.equalsIgnoreCase("http://" + authority))

@@ -237,8 +237,10 @@ final class JobRoutes {
     Json.respond(exchange, JobJson.of(progress));
   }
 
-  /// Waits for progress. The end of a job is reported immediately, but other changes are batched
-  /// briefly, because one request per short task would cost as much as the task itself.
+  /// Waits until the job's revision exceeds `revision`. If the caller has seen an earlier report,
+  /// this first waits briefly for the job to end, ignoring other changes. The end of a job is
+  /// therefore reported immediately, while other changes are batched. One request per short task
+  /// would cost as much as the task itself.
   private JobProgress await(JobId id, long revision, long waitMillis) {
     long batchMillis = revision > 0 ? Math.min(waitMillis, PROGRESS_BATCH_MILLIS) : 0;
     JobProgress progress = jobs.await(id, Long.MAX_VALUE, Duration.ofMillis(batchMillis));

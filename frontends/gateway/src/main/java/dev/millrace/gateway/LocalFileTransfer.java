@@ -112,10 +112,12 @@ final class LocalFileTransfer {
     }
   }
 
-  /// Stores the file's contents. The caller is told when the whole file has been read, and confirms
-  /// the upload by ending its chunked request body. A request with a `Content-Length` fails with
-  /// INVALID_ARGUMENT, because the end of its body would be mistaken for the confirmation, and the
-  /// body's length for the file's size.
+  /// Stores the file's contents. This node reads the file, and tells the caller when it has reached
+  /// the end. The caller then confirms the upload by ending its request body, which must be chunked
+  /// and empty.
+  ///
+  /// A request with a `Content-Length` fails with INVALID_ARGUMENT. The end of its body would be
+  /// mistaken for the confirmation, and the body's length for the file's size.
   void put(Files files, Files.PutRequest request) {
     if (exchange.bodyBytes().isPresent()) {
       throw MillraceException.invalid(
@@ -190,7 +192,8 @@ final class LocalFileTransfer {
     }
   }
 
-  /// The bytes of the file. Their end is reported only after the caller has confirmed the upload.
+  /// The contents of the file, as the body of a put. It reports the end of the file only after the
+  /// caller has confirmed the upload.
   private final class Source extends FileBody {
     private final FileChannel channel;
     private final long limitBytes;

@@ -127,6 +127,9 @@ final class RequestFilter {
     }
   }
 
+  /// Rejects query parameters that a write must not ignore. A request that names no known
+  /// subresource may be meant for an operation that Millrace lacks, and must not run as a plain put
+  /// or delete.
   private static void checkWriteParameters(S3Request request, S3Operation operation) {
     if (request.parameter("versionId").isPresent() && operation.hasAction(S3Action.PUT_OBJECT)) {
       throw S3Error.INVALID_ARGUMENT.exception(operation.name() + " takes no versionId");

@@ -144,6 +144,9 @@ final class S3Handler implements HttpHandler {
     return router.find(request).map(S3Operation::name).orElse(UNKNOWN_OPERATION);
   }
 
+  /// Dispatches a request. Health probes, STS and admin calls, and CORS preflights are handled
+  /// first. What remains is either a browser form upload, whose signature and headers are in the
+  /// form's fields, or an ordinary S3 request.
   private void serve(Exchange exchange, S3Request sent, Map<String, String> responseHeaders) {
     if (!config.plainHttp() && !exchange.secure()) {
       throw S3Error.ACCESS_DENIED.exception("This endpoint only accepts HTTPS");
@@ -193,6 +196,9 @@ final class S3Handler implements HttpHandler {
     }
   }
 
+  /// Checks the operation's permission and the expected bucket owner, and then calls its handler.
+  /// If the handler fails after the request body has failed, the body's failure is reported as the
+  /// real cause.
   private void run(S3Operation operation, S3Call call) {
     Payload body = call.body();
     operation.action().ifPresent(call::permitMainAction);

@@ -20,10 +20,14 @@ import java.util.stream.Stream;
 /// The part of [S3Operations] for buckets, objects, multipart uploads, tags and locks. Each entry
 /// gives the operation's name, its route, the S3 action that authorizes it, its handler, and the
 /// extra headers that it accepts.
+///
+/// A `null` action means that the handler checks permissions itself. A route that ends with `copy`
+/// is selected by the header `x-amz-copy-source`.
 final class StorageOperations {
-  /// This header and the next two select server-side encryption. On UploadPart and
-  /// CompleteMultipartUpload, they only repeat the upload's settings. GetObject and HeadObject list
-  /// this header and the KMS key header so that their handler can reject them.
+  /// The header that selects server-side encryption, together with `KMS_KEY_ID` and `CUSTOMER_KEY`.
+  /// On UploadPart and CompleteMultipartUpload, these headers only repeat the upload's settings.
+  /// GetObject and HeadObject list `ENCRYPTION` and `KMS_KEY_ID` only so that their handler can
+  /// reject them.
   private static final String ENCRYPTION = "x-amz-server-side-encryption";
 
   private static final String KMS_KEY_ID = ENCRYPTION + "-aws-kms-key-id";

@@ -16,8 +16,8 @@ import java.io.OutputStream;
 import java.util.List;
 
 /// A stand-in for a built-in instruction, such as `grep`, that has its work done on a volunteer's
-/// PC. The gateway runs it like any other instruction, and it sends each piece (one task's share of
-/// the input) to the volunteer through [RemoteTasks].
+/// PC. The gateway runs the stand-in like any other instruction. Instead of processing a piece (one
+/// task's share of the input), the stand-in sends it to the volunteer through [RemoteTasks].
 ///
 /// @param local this node's implementation of the instruction, which parses the arguments and
 ///   decides what a volunteer may see

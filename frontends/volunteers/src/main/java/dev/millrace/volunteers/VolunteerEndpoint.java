@@ -118,7 +118,8 @@ public final class VolunteerEndpoint implements Registration {
     }
   }
 
-  /// Adds a session. Each token has one active session, plus at most one that is closing.
+  /// Adds a session. Each volunteer has one active session, plus at most one that is closing. The
+  /// new session therefore ends the volunteer's active one, and removes any that has already ended.
   private synchronized void add(VolunteerSession session) {
     for (VolunteerSession other : sessions) {
       if (other.volunteer().equals(session.volunteer()) && other.hasEnded()) {

@@ -37,15 +37,16 @@ import org.slf4j.LoggerFactory;
 final class VolunteerSession {
   private static final Logger LOG = LoggerFactory.getLogger(VolunteerSession.class);
 
-  /// The maximum number of places for one volunteer. A place holds one task, whether that task is
-  /// computing or waiting for a CPU slot.
+  /// The maximum number of tasks that one volunteer may hold. Each task occupies a *place*, whether
+  /// it is computing or waiting for a CPU slot.
   static final int MAX_PLACES = 24;
 
   private static final int MAX_PAUSE_REASON_CHARS = 100;
 
   /// The dependencies that all sessions of a gateway share.
   ///
-  /// @param places one permit for each task that volunteers may hold
+  /// @param host registers a volunteer as a worker with the balancer
+  /// @param places one permit for each task that this gateway's volunteers may hold together
   record Parts(
       ProxyWorkers host,
       Instructions builtIn,
@@ -62,8 +63,8 @@ final class VolunteerSession {
   private final JobGrants grants;
   private final RemoteTasks tasks;
 
-  /// The volunteer's first packet. It is null until this connection has been recorded in the
-  /// catalog.
+  /// The volunteer's first packet. It is null until that packet has been accepted and this
+  /// connection has been recorded in the catalog.
   private volatile Packet.@Nullable Hello hello;
 
   private volatile Optional<String> pauseReason = Optional.empty();
@@ -257,6 +258,9 @@ final class VolunteerSession {
     end("another PC has connected with its token: give each PC its own", false);
   }
 
+  /// Returns the volunteer's current state for its presence record. It counts as working if it has
+  /// had any task since the previous sample. If it isn't registered as a worker, it counts as
+  /// paused, either at its own request or because the gateway has no free places.
   private synchronized Presence samplePresence(Packet.Hello helloPacket) {
     boolean worked = !tasks.isEmpty() || tasks.startedCount() != tasksSeen;
     tasksSeen = tasks.startedCount();

@@ -154,7 +154,7 @@ final class ClientHandler implements ClientService.Handler {
 
   private void recordRefusal(String reason) {
     long count = parts.refusals().incrementAndGet();
-    if (Long.bitCount(count) == 1) { // A client must not be able to fill the log.
+    if (Long.bitCount(count) == 1) { // Log at powers of two, so the log can't be flooded.
       LOG.info("event=client-refused key={} count={} reason=\"{}\"", key.id(), count, reason);
     }
   }

@@ -100,7 +100,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private final boolean inCluster;
   private final ReentrantLock resumeLock = new ReentrantLock();
 
-  /// How to resume the previous run's jobs when a call first needs them. Empty afterwards.
+  /// The rule for a resumption that `resumeWhenAsked` deferred. Empty once it has been applied.
   @GuardedBy("resumeLock")
   private Optional<ResumeRule> pendingRule = Optional.empty();
 
@@ -173,7 +173,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     starts.postponed().forEach(this::resumeOrPostpone);
   }
 
-  /// In a cluster, postpones a job that can't start now, so it doesn't hold up the others.
+  /// Resumes a job. In a cluster, a job that can't start now is postponed and doesn't block others.
   private boolean resumeOrPostpone(JobId id) {
     boolean wasPostponed = isPostponed(id);
     try {
@@ -223,8 +223,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     return live.refusedReports();
   }
 
-  /// Continues jobs that have not ended as soon as someone submits a job or waits for one. Calls
-  /// that only show or cancel jobs do not continue any.
+  /// Defers `resumeAll` until someone submits a job or waits for one. Calls that only show or
+  /// cancel jobs don't trigger it.
   public void resumeWhenAsked(ResumeRule rule) {
     resumeLock.lock();
     try {
@@ -301,9 +301,9 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
         id, () -> findStoredJob(id).isPresent() ? progressOfAcceptedJob(id) : accept(id, request));
   }
 
-  /// Accepts a job. If an upgrade is in progress and the cluster doesn't support the default
-  /// `--split` mode (`Cut.Unit.AUTO`) yet, a command that needs no other new feature splits by
-  /// lines.
+  /// Accepts a job. During an upgrade, the cluster may not support the default `--split` mode
+  /// (`AUTO`) yet. The job then splits by lines, unless it is `extended` (needs other new
+  /// features).
   private JobProgress accept(JobId id, JobRequest request) {
     Program program = request.program();
     // An unsandboxed command can read anything, so it neither reuses nor shares results (APART).

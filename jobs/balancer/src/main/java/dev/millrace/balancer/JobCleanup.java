@@ -52,7 +52,9 @@ public final class JobCleanup {
   public record Removed(int versions, int jobs) {}
 
   /// Completes the catalog's index of jobs, in short steps. Only a catalog from release 0.2 or
-  /// earlier needs that. It fails with UNSUPPORTED in a cluster whose upgrade is not finished.
+  /// earlier needs this. The `CountJobs` query returns empty until the index is complete.
+  ///
+  /// This method fails with UNSUPPORTED in a cluster whose upgrade is not finished.
   public void indexJobs() {
     while (catalog.query(new CatalogQuery.CountJobs(Optional.empty())).isEmpty()) {
       catalog.execute(new CatalogCommand.IndexJobs());
@@ -127,8 +129,10 @@ public final class JobCleanup {
     return forgotten;
   }
 
-  /// Whether a job's result still exists. This applies only to jobs that were accepted before the
-  /// catalog recorded which versions each job creates.
+  /// Whether the result of an old job still exists. This check is needed only for jobs that were
+  /// accepted before the catalog began to record which versions each job creates. Such jobs have no
+  /// `provenance`. For any other job, this method returns false, because the `JobsInUse` query
+  /// covers it.
   private boolean resultStillExists(Job job) {
     if (job.provenance().isPresent() || job.output().isEmpty()) {
       return false;

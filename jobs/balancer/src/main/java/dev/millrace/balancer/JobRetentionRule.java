@@ -10,11 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Decides how long the leftovers of jobs are kept: inputs that `run` uploaded, results without a
-/// named output, the output of first stages, and the records of ended jobs. All are kept for the
-/// same time. A job's record is also kept while its result, a copy of the result, or a job that
-/// reused the result exists.
-///
-/// @param keepMillis the retention period in milliseconds
+/// named output, the intermediate output of multi-stage programs, and the records of ended jobs.
+/// All are kept for the same time. A job's record is also kept while its result, a copy of the
+/// result, or a job that reused the result exists.
 record JobRetentionRule(long keepMillis) {
 
   /// Returns the expired versions and delete markers in a listing page.

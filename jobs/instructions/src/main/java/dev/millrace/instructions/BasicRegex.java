@@ -32,8 +32,8 @@ final class BasicRegex {
   private int depth;
   private boolean hasWordEdges;
 
-  /// Whether only anchors are between this point and the beginning of the expression, group or
-  /// alternative. Then `*` is an ordinary character.
+  /// Whether nothing but anchors has been read since the start of the current expression, group or
+  /// alternative. At such a position, `*` is an ordinary character.
   private boolean atBegin = true;
 
   /// The start of the last atom in `out`; -1 when a repetition has nothing to repeat.
@@ -194,9 +194,9 @@ final class BasicRegex {
 
   /// Whether a repetition operator has nothing to repeat, and so is an ordinary character.
   ///
-  /// @throws BadPatternException when the operator follows an anchor inside the expression. `grep`
-  ///   repeats the anchor when it selects lines, but treats the operator as an ordinary character
-  ///   when it prints the match
+  /// @throws BadPatternException if the operator follows an anchor in the middle of the expression,
+  ///   as in `a\>*`. GNU `grep` is inconsistent there: it repeats the anchor when it selects lines,
+  ///   but treats the operator as an ordinary character when it prints the match
   private boolean isLiteralOperator() throws BadPatternException {
     if (atomStart < 0 && !atBegin) {
       throw new BadPatternException(

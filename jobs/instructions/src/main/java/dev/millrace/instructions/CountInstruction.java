@@ -21,8 +21,9 @@ import java.util.Optional;
 
 /// Counts lines, words and bytes. The output is the same as that of GNU `wc` with LC_ALL=C.
 ///
-/// Each task counts its piece of the input, which has one segment for each file that it covers, and
-/// returns the counts as a small binary state. `reduce` adds them up.
+/// Each task counts one *piece* of the job's input. A piece consists of *segments*, each of which
+/// is a contiguous range of one input file. The task returns its counts as a small binary *state*,
+/// and `reduce` adds up the states of all tasks.
 public final class CountInstruction implements Instruction {
   private static final InstructionInfo INFO =
       new InstructionInfo(

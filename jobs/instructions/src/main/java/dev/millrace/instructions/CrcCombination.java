@@ -18,8 +18,11 @@ public enum CrcCombination {
     this.polynomial = polynomial;
   }
 
-  /// The CRC of a sequence with the CRC `first`, followed by `secondBytes` bytes with the CRC
-  /// `second`.
+  /// Returns the CRC of two byte sequences joined together.
+  ///
+  /// @param first the CRC of the first sequence
+  /// @param second the CRC of the second sequence
+  /// @param secondBytes the length of the second sequence
   public int combine(int first, int second, long secondBytes) {
     int power = ONE;
     int square = ONE >>> Byte.SIZE; // x^8, for one byte

@@ -15,8 +15,8 @@ final class Decompressor implements Unpacker.Reader {
   private static final long SKIPPABLE_MAGIC = 0x184D2A50L;
   private static final long SKIPPABLE_MASK = 0xFFFFFFF0L;
 
-  /// The magic number of zstd 0.1, whose frames have an obsolete format. So do those of zstd 0.2 to
-  /// 0.7, whose magic numbers run from `ZSTD_02_MAGIC` up to just below `ZSTD_MAGIC`.
+  /// The magic number of zstd 0.1. Versions 0.1 to 0.7 used frame formats that are now obsolete.
+  /// The magic numbers of 0.2 to 0.7 run from `ZSTD_02_MAGIC` up to just below `ZSTD_MAGIC`.
   private static final long ZSTD_01_MAGIC = 0x1EB52FFDL;
 
   private static final long ZSTD_02_MAGIC = 0xFD2FB522L;

@@ -13,8 +13,9 @@ import java.util.Optional;
 /// record whose fields are its lines, so `cut -d $'\n' -f 2` prints the second line. A line feed at
 /// the very end of the input is not a delimiter.
 ///
-/// An input with a single line therefore has no delimiter. The output of GNU `cut` then depends on
-/// when it looks for a delimiter, which in turn depends on whether the first field is selected.
+/// An input with a single line is a special case, because its only line feed is at the very end.
+/// GNU `cut` still takes that line feed for a delimiter if it looks for one before it writes the
+/// first field. `looksAheadForDelimiter` reproduces this behavior.
 record LineFieldsCall(CutList list, Bytes outputDelimiter, byte lineEnd, boolean delimitedOnly)
     implements Call {
 
@@ -66,8 +67,9 @@ record LineFieldsCall(CutList list, Bytes outputDelimiter, byte lineEnd, boolean
       }
     }
 
-    /// Whether GNU `cut` looks for a delimiter before it writes the first field. It does so if `-s`
-    /// is given and the first field is selected, or if neither is the case.
+    /// Whether GNU `cut` looks for a delimiter before it writes the first field. It does so in two
+    /// cases: with `-s` if the first field is selected, and without `-s` if the first field is not
+    /// selected.
     private boolean looksAheadForDelimiter() {
       return delimitedOnly == list.contains(1);
     }

@@ -4,11 +4,13 @@ import dev.millrace.instructions.BasicRegex.BadPatternException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// Rejects grep patterns that would take too much memory or time to compile. It counts the cost of
-/// a pattern while the pattern is translated, before RE2 compiles it to a program. Each atom is a
-/// *step* of that program, and a repetition such as `\{1000\}` copies its operand that many times.
-/// As in RE2 itself, the product of nested repetitions can be up to 1,000, and groups and
-/// repetitions can be nested up to 1,000 deep. Not thread-safe.
+/// Rejects grep patterns that would take too much memory or time to compile. Not thread-safe.
+///
+/// The regex engine, RE2, compiles a pattern to a program. This class estimates the size of that
+/// program in advance, while the pattern is being translated. Each atom is one *step* of the
+/// program, and a repetition such as `\{1000\}` copies its operand that many times. As in RE2
+/// itself, the product of nested repetitions can be up to 1,000, and groups and repetitions can be
+/// nested up to 1,000 deep.
 ///
 /// A step takes about 100 bytes during the compilation, and 40 bytes in each task that searches.
 final class PatternCost {

@@ -9,12 +9,12 @@ import dev.millrace.instructions.BasicRegex.BadPatternException;
 import java.io.IOException;
 import java.lang.ref.SoftReference;
 
-/// An expression in the syntax of RE2. A byte stands for the ISO 8859-1 character with the same
-/// number.
+/// A line pattern that is matched by the RE2 regular expression library. Each input byte is treated
+/// as the ISO 8859-1 character with the same number.
 ///
-/// The compiled expression can be a thousand times as large as its text, and a job keeps it until
-/// it ends. So the compiled form is dropped when memory is short, and compiled again for the next
-/// task.
+/// The compiled expression can be a thousand times as large as its text, and a job holds on to its
+/// pattern until the job ends. The compiled form is therefore dropped when memory is short, and
+/// compiled again for the next task.
 final class Re2LinePattern implements LinePattern {
   private static final int FLAGS = Pattern.LONGEST_MATCH | Pattern.DISABLE_UNICODE_GROUPS;
 

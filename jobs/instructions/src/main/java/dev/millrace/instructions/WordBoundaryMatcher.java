@@ -10,25 +10,31 @@ import java.util.List;
 import java.util.Map;
 
 /// Matches lines against a [WordBoundaryPattern], which supports the word boundaries `\<` and `\>`.
-/// Whether a boundary matches depends on the bytes on both sides, so empty transitions are followed
-/// only once the next byte is known. Not thread-safe.
+/// The pattern is a nondeterministic finite automaton (NFA). Whether a boundary matches depends on
+/// the bytes on both sides, so empty transitions (those that consume no byte) are followed only
+/// once the next byte is known. Not thread-safe.
 ///
 /// For example, `\<cat` is matched against `scat cat`. The `c` at offset 1 follows a letter, so the
 /// transition for `\<` is blocked. The `c` at offset 5 follows a space, so the transition is taken
 /// and `cat` matches.
 ///
-/// A lazily built DFA decides whether a line matches (Aho, Sethi and Ullman 1986, section 3.7).
-/// Each DFA state is the set of NFA states after the last byte, plus the kind of that byte. The DFA
-/// is discarded when it uses too much memory. To locate the matches within a line, the NFA is
-/// simulated directly: each state carries its start offset, and earlier starts are followed first.
+/// `matches` only decides whether a line matches. It uses a deterministic automaton (DFA) that is
+/// built lazily (Aho, Sethi and Ullman 1986, section 3.7). Each DFA state consists of the set of
+/// NFA states after the last byte, and whether that byte was a word character. The DFA is discarded
+/// when it uses too much memory.
+///
+/// `forEachMatch` locates the matches within a line. It simulates the NFA directly: each state
+/// carries the offset at which its match began, and states with earlier offsets are followed first.
 final class WordBoundaryMatcher implements LinePattern.Finder {
   private static final int MAX_DFA_STATES = 4_000;
   private static final int MAX_STORED_NFA_STATES = 1_000_000;
   private static final int UNKNOWN = -1;
   private static final int MATCHES = -2;
 
-  /// A DFA state: a set of NFA states, in the order in which they are followed, and the class of
-  /// the preceding byte.
+  /// A DFA state.
+  ///
+  /// @param members the NFA states that it consists of, in the order in which they are followed
+  /// @param before whether the preceding byte is a word character, another byte, or absent
   @SuppressWarnings("ArrayRecordComponent") // compared by its content, and never changed
   private record DfaState(int[] members, Side before) {
     @Override
@@ -46,12 +52,20 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
 
   private final List<State> states;
   private final int begin;
+
+  /// The equivalence class of each byte. Bytes that the pattern doesn't distinguish share a class.
   private final byte[] byteClasses;
+
   private final int lineEnd; // the byte class that stands for the end of a line
 
   private final Map<DfaState, Integer> dfaStateIds = new HashMap<>();
   private final List<DfaState> dfaStates = new ArrayList<>();
+
+  /// The DFA's transition table, indexed by state id and then by byte class. An entry is the id of
+  /// the next state, `MATCHES` if the line matches, or `UNKNOWN` if it hasn't been computed yet.
   private final List<int[]> transitions = new ArrayList<>();
+
+  /// The total number of NFA states stored in all DFA states.
   private int members;
 
   // Working state for following empty transitions.
@@ -101,7 +115,8 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
     return to == MATCHES;
   }
 
-  /// Returns the DFA state after the byte `b`, or [#MATCHES] if a match ends just before that byte.
+  /// Returns the id of the DFA state that follows the state with id `set` on the byte `b`, or
+  /// [#MATCHES] if a match ends just before that byte.
   private int step(int set, byte b) {
     Targets targets = new Targets();
     targets.inputByte = b & 0xff;
@@ -188,8 +203,8 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
     }
   }
 
-  /// Collects the NFA states reached by consuming one byte, each with the offset at which its match
-  /// began.
+  /// Collects the NFA states reached by consuming `inputByte`, each with the offset at which its
+  /// match began. At the end of a line, `inputByte` is -1 and no state is reached.
   private static final class Targets {
     private int inputByte = -1;
     private int[] states = new int[8];

@@ -26,14 +26,18 @@ final class WordScanner {
   /// on the word count.
   static final int AFFECTS_WORDS = 4;
 
-  // The algorithm processes eight bytes at a time in one long, without a branch. Each class of
-  // bytes is a mask with the top bit of each byte that belongs to it. `b + (128 - n)` has its top
-  // bit set when b >= n, for b < 128 and without a carry into the next byte.
+  // The algorithm processes eight bytes at a time in one long, without a branch. It represents each
+  // class of bytes, such as white space, as a mask in which the top bit of every byte in that class
+  // is set.
   //
-  // "A word is open before this byte" is like a carry that runs through the bytes: a visible byte
-  // generates it, white space stops it, and any other byte passes it on. So one addition computes
-  // it for all eight bytes. In `a` the low seven bits of each byte are ones, which carry it to the
-  // top bit.
+  // The FROM_n constants test for b >= n. For a byte b below 128, `b + (128 - n)` has its top bit
+  // set exactly when b >= n, and never carries into the next byte.
+  //
+  // A word begins at a visible byte if no word is open before that byte. Whether a word is open
+  // behaves like the carry in an addition: a visible byte generates a carry, white space stops it,
+  // and any other byte passes it on. One addition in `scan` therefore computes it for all eight
+  // bytes. The operand `a` has the low seven bits of each byte set, so that a carry into a byte
+  // travels up to that byte's top bit.
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final long ONES = 0x0101010101010101L;

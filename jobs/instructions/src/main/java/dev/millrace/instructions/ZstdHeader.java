@@ -3,12 +3,15 @@ package dev.millrace.instructions;
 import dev.millrace.base.ByteUnits;
 
 /// The fields of a Zstandard frame header that say what is needed to decompress the frame (RFC
-/// 8878, section 3.1.1.1).
+/// 8878, section 3.1.1.1). The header has this layout, with the possible sizes in bytes:
 ///
 /// ```
-/// magic (4) | descriptor | window, unless the content is one segment | dictionary (0, 1, 2, 4)
-///           | size of the content (0, 1, 2, 4, 8)
+/// magic (4) | descriptor (1) | window (0, 1) | dictionary (0, 1, 2, 4)
+///           | content size (0, 1, 2, 4, 8)
 /// ```
+///
+/// If the descriptor has the single-segment flag, the window field is absent and the window is as
+/// large as the content.
 ///
 /// @param windowBytes the maximum back-reference distance, which is also the memory needed for
 ///   decompression

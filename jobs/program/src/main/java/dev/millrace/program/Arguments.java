@@ -85,7 +85,8 @@ final class Arguments {
     return instruction.invalid("argument '" + Text.printable(argument) + "'", "not known");
   }
 
-  /// Returns the declared positional arguments that have not been given yet, in order.
+  /// Returns the declared positional arguments that have not been given yet, in order. None is
+  /// expected if an option has already supplied the pattern, as `-e` does for `grep`.
   private List<Option> missingPositionals(List<Given> given) {
     return options.stream().anyMatch(knownOptions::givesPattern)
         ? List.of()

@@ -43,10 +43,12 @@ public interface Call {
     return this;
   }
 
-  /// Adjusts the state of a finished piece for a later job in which its inputs have different
-  /// positions, so that the later job can reuse the piece instead of running it. Returns empty if
-  /// the piece can't be reused, which is the default. The scheduler first calls this with an empty
-  /// state, and an empty return value then means that no piece can be reused.
+  /// Adjusts the state of a finished piece so that a later job can reuse the piece instead of
+  /// running it again. The piece's inputs may have different positions in the later job's input
+  /// list. For example, adding one file at the front shifts every other input by 1.
+  ///
+  /// Returns empty if the piece can't be reused, which is the default. To find out whether the call
+  /// supports reuse at all, the scheduler first calls this method with a state of zero bytes.
   ///
   /// A call that returns a state promises that its output for whole inputs depends only on their
   /// bytes, their labels, and whether the job has one input or several. The output must not depend
@@ -69,9 +71,12 @@ public interface Call {
     return false;
   }
 
-  /// Whether the call reads each segment until [PieceInput#read] returns 0, without needing its
-  /// length in advance. With `--unpack`, such a call receives segments whose lengths are
-  /// overstated. Any other call costs an extra pass over the input.
+  /// Whether the call reads each segment (a piece's part of one input file) until [PieceInput#read]
+  /// returns 0, without needing the segment's length in advance.
+  ///
+  /// This matters with `--unpack`, where the decompressed length is unknown. If this method returns
+  /// true, the call receives a placeholder length that is longer than any input. Otherwise, each
+  /// compressed input is decompressed one extra time to measure it.
   default boolean readsUntilEnd() {
     return false;
   }

@@ -13,7 +13,10 @@ import java.util.stream.Stream;
 
 /// Builds the notes that tell a user how a job's result may differ from running the same command
 /// once locally. A job usually runs the command many times, and each *run* receives one *piece* of
-/// the input. Tasks report the underlying facts as counters, whose names are defined here.
+/// the input.
+///
+/// Tasks report the underlying facts as named counters, and this class defines the names. A counter
+/// holds only a number, so any text, such as a file name, is appended to the counter's name.
 public final class RunNotes {
   /// Counts how many times the command was run on the input.
   public static final String RUNS = "runs";
@@ -101,8 +104,10 @@ public final class RunNotes {
         || counter.equals(OTHER_SEPARATOR);
   }
 
-  /// Whether a task that already has `counters` may add `counter`. A task keeps only one more note,
-  /// file name or process name than can be shown, regardless of how often it runs the command.
+  /// Whether a task that already has `counters` may add `counter`. This limits the number of notes,
+  /// discarded files and stopped processes that a task records, however often it runs the command.
+  /// The limit for each kind is one more than can be shown, so that the job can tell that some were
+  /// omitted.
   public static boolean mayAddCounter(Set<String> counters, String counter) {
     if (counter.startsWith(NOTE)) {
       return counters.stream().filter(name -> name.startsWith(NOTE)).count() <= MAX_NOTES;
@@ -113,7 +118,9 @@ public final class RunNotes {
             counters.stream().filter(name -> name.startsWith(kind)).count() <= MAX_LISTED_FILES);
   }
 
-  /// Returns the tasks' notes, followed by the notes derived from the command's text.
+  /// Returns the tasks' notes, followed by notes about placeholders in the command's text. These
+  /// warn that `{}` left standard input empty, or that a GNU parallel placeholder such as `{.}` is
+  /// not supported.
   public static List<String> withCommandNotes(Program program, List<String> ofTasks) {
     if (!(program instanceof Program.Executable command) || program.settings().keepBraces()) {
       return ofTasks;

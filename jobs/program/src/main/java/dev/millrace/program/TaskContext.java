@@ -16,13 +16,17 @@ import java.util.function.Supplier;
 /// The services that a worker offers to a running task. Only the task's thread may use them, unless
 /// a method says otherwise.
 ///
+/// A task usually processes one *piece*, which is its share of the job's input. A task may be run
+/// more than once, and each run is an *attempt*.
+///
 /// A worker has a fixed number of *slots*, usually one per core. It may start more tasks than that,
 /// in which case they take turns.
 public interface TaskContext {
-  /// Throws when the task was cancelled, and waits while other tasks use its slot. Reading input
-  /// and writing output call this method. Work that does neither for longer than 100 ms must call
-  /// it itself. In threads other than the task's, it only throws and never waits. (Tasks are not
-  /// interrupted.)
+  /// Throws if the task was cancelled, and waits while other tasks use its slot. Tasks are never
+  /// interrupted, so they must call this method regularly. Reading input and writing output call it
+  /// automatically. Work that does neither for longer than 100 ms must call it directly.
+  ///
+  /// Other threads may call this method too. There, it throws on cancellation but never waits.
   ///
   /// @throws dev.millrace.base.MillraceException CANCELLED
   void check();
@@ -68,14 +72,15 @@ public interface TaskContext {
   /// The number of this task in its stage, from 0.
   int task();
 
-  /// The number of inputs of the job, including those that this piece does not touch.
+  /// The total number of inputs in the job, including those that this task does not read.
   int inputCount();
 
   /// The factor by which this attempt may exceed the job's limits. It is 1 at first, and larger
   /// after an attempt that reached a limit.
   int limitFactor();
 
-  /// The most memory that a command of this attempt may get, whatever [#limitFactor] allows.
+  /// The upper bound on the memory limit of an external process, such as a shell command, that this
+  /// attempt starts. It applies even if [#limitFactor] would allow more.
   default long reservedMemoryBytes() {
     return Long.MAX_VALUE;
   }
@@ -129,10 +134,14 @@ public interface TaskContext {
   /// block. It replaces any earlier listener.
   default void whenCancelled(Consumer<MillraceException> listener) {}
 
-  /// Fails the task from another thread, because its own thread is stuck in code that does not
-  /// return. Call this at most once. The caller guarantees that the task's thread stays in that
-  /// code until this method has returned, and that it then ends the task with an exception, without
-  /// using the input or the output again.
+  /// Fails the task from another thread, because the task's own thread is stuck in code that does
+  /// not return. Call this at most once.
+  ///
+  /// The caller must guarantee two things:
+  ///
+  /// - The task's thread does not leave the stuck code while this method is running.
+  /// - If the task's thread leaves that code later, it ends the task with an exception, and doesn't
+  ///   use the task's input or output again.
   default void giveUp(MillraceException why) {}
 
   interface Work {

@@ -14,14 +14,14 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /// Waits for the background processes that a shell command leaves behind, for as long as they are
-/// working.
+/// working. After `tee >(gzip > out.gz)`, the shell exits while `gzip` is still writing, and
+/// killing `gzip` would truncate the file. After `redis-server &`, however, waiting would never
+/// end.
 ///
-/// After `tee >(gzip > out.gz)`, the shell exits while `gzip` is still writing, and killing it
-/// would truncate the file. But after `redis-server &`, waiting would never end. So the script
-/// around the command runs [#HOLD], a very long `sleep`, and this class watches the other
-/// processes. It releases the script by killing that `sleep` when they have exited, or when all
-/// have been idle for two seconds, in which case it kills them first. The command's time limit
-/// still applies.
+/// To keep the sandbox alive, the wrapper script around the command runs [#HOLD], a very long
+/// `sleep`. This class watches the other processes until they have exited or have all been idle for
+/// two seconds. It then kills any that remain, and finally kills the `sleep`, which lets the script
+/// finish. The command's time limit still applies.
 public final class BackgroundProcesses {
   private static final String HOLD_SECONDS = "2147483";
 
@@ -77,7 +77,8 @@ public final class BackgroundProcesses {
     }
   }
 
-  /// Implements [RunningProgram#awaitBackground].
+  /// Implements [RunningProgram#awaitBackground]. Returns the names of the idle processes that were
+  /// killed.
   List<String> await() {
     for (long pause = FIRST_PAUSE_NANOS;
         !ended.getAsBoolean();
@@ -89,7 +90,7 @@ public final class BackgroundProcesses {
       if (hold.isPresent()) {
         List<ProcessStat> idle = awaitIdle(hold.get());
         if (supervised.isEnding()) {
-          return List.of(); // The processes keep their grace period.
+          return List.of(); // Already being stopped: let the grace period run.
         }
         idle.forEach(BackgroundProcesses::kill);
         kill(hold.get());
@@ -131,7 +132,8 @@ public final class BackgroundProcesses {
     return left.isEmpty() ? list(hold) : left;
   }
 
-  /// The live processes, except `hold` and its ancestors.
+  /// Returns the live processes in the sandbox, except `hold` (the `sleep` that keeps the sandbox
+  /// alive) and its ancestors.
   private List<ProcessStat> list(ProcessStat hold) {
     Map<Long, ProcessStat> all = new TreeMap<>();
     supervised.members().forEach(process -> all.put(process.id(), process));

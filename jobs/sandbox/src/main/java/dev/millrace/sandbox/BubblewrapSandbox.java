@@ -19,12 +19,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The sandbox of a Linux machine, at the best [SandboxLevel] that the machine offers. It uses
-/// bubblewrap if it can, and otherwise a launcher without namespaces. Thread-safe.
+/// bubblewrap if it can. Otherwise, it uses a *launcher* process that confines programs with
+/// Landlock and seccomp, and needs no namespaces. Thread-safe.
 ///
 /// Before the first program starts, a self-test checks the isolation and produces a
-/// `SandboxReport`, which is "complete" if the test passed. Only a missing facility lowers the
-/// level; if the self-test fails, programs are refused instead. The sandbox changes nothing on the
-/// machine before its first use. When it is closed, it removes everything that it created.
+/// `SandboxReport`, which is "complete" if the test passed. A lower level is used only if the
+/// machine lacks a facility, such as bubblewrap or namespaces. If the facility exists but the
+/// self-test fails, programs are refused.
+///
+/// The sandbox changes nothing on the machine before its first use. When it is closed, it removes
+/// everything that it created.
 public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BubblewrapSandbox.class);
 
@@ -45,6 +49,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   @GuardedBy("this")
   private @Nullable ProgramStarter starter;
 
+  /// The result of the self-test that is currently in effect, or null before the first test.
   /// Written only under this object's lock.
   private volatile @Nullable SandboxReport report;
 
@@ -140,6 +145,9 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     return Optional.ofNullable(report);
   }
 
+  /// Checks the machine's prerequisites, and then runs the self-test at the best available level.
+  /// An empty `exposedFiles()` means that the node runs as root and found no folder that the
+  /// programs' unprivileged user can enter.
   @GuardedBy("this")
   private SandboxReport test() {
 
@@ -223,6 +231,11 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
         : test.startFailureReport(why);
   }
 
+  /// Tests the fallback that uses Landlock instead of bubblewrap, and makes it the current
+  /// `starter`.
+  ///
+  /// @param missingFacility the reason that bubblewrap can't be used, which is included in the
+  ///   report
   @GuardedBy("this")
   private SandboxReport testLauncher(
       SandboxResources open, HostView view, Property missingFacility) {
@@ -251,8 +264,9 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     return SandboxReport.stoppedAt(List.of(), Property.missing(trait.title(), detail, remedy));
   }
 
-  /// Kills the programs and removes the files that a killed process left behind, in the sandbox's
-  /// folder and elsewhere on the machine. Otherwise this would happen on first use.
+  /// Cleans up after an earlier node process that was killed. This kills the programs that it left
+  /// running, and removes its files from the sandbox's folder and elsewhere on the machine. If this
+  /// method isn't called, the cleanup happens on first use.
   ///
   /// @return whether there were leftovers, in which case the sandbox is now set up
   public synchronized boolean removeLeftovers() {
@@ -342,6 +356,8 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     }
   }
 
+  /// Returns the starter that passed the self-test, running the test first if necessary. Throws
+  /// SANDBOX_INCOMPLETE if the test failed.
   private synchronized ProgramStarter requireTestedStarter() {
     SandboxReport found = report();
     ProgramStarter start = starter;

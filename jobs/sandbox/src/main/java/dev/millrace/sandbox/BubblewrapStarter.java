@@ -15,9 +15,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Starts programs in bubblewrap. A shell that was started in advance executes `bwrap`, by way of
-/// `setpriv` if root's privileges must be dropped first. Each replaces the previous one in the same
-/// process, so a sandbox needs only bubblewrap's two processes in addition to the program.
+/// Starts programs in bubblewrap. To save time, each start uses a shell that is already waiting in
+/// a new cgroup (see `WarmShells`). The shell executes `bwrap`. If the node runs as root, the shell
+/// executes `setpriv` instead, which drops root's privileges and then executes `bwrap`.
+///
+/// Each of these steps replaces the previous one in the same process. A sandbox therefore needs
+/// only bubblewrap's two processes in addition to the program.
 final class BubblewrapStarter implements ProgramStarter {
   private final SandboxResources resources;
   private final ExposedFiles exposedFiles;
@@ -62,6 +65,8 @@ final class BubblewrapStarter implements ProgramStarter {
             .collect(Collectors.toSet());
   }
 
+  /// Returns `FULL` if cgroups enforce the limits and this version of bubblewrap supports all
+  /// optional flags. Otherwise, returns `WATCHED`, at which the limits are enforced by polling.
   @Override
   public SandboxLevel level() {
     return unsupportedOptions.isEmpty() && hasCgroups() ? SandboxLevel.FULL : SandboxLevel.WATCHED;
@@ -102,7 +107,9 @@ final class BubblewrapStarter implements ProgramStarter {
         inputs);
   }
 
-  /// Starts a program in a sandbox that has its own range of [ProcessIds].
+  /// Starts a program in a sandbox that has its own range of process ids (see [ProcessIds]).
+  /// Bubblewrap waits for one byte on standard input before it starts the program, so that the
+  /// range can be set first.
   SupervisedProcess startWithNewIds(SandboxRequest request) {
     SupervisedProcess supervised =
         startOnce(request, BwrapOptions.WAIT_BEFORE_START, List.of(Path.of("/proc/self/fd/0")));

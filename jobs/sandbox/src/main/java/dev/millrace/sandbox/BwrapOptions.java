@@ -12,11 +12,14 @@ import java.util.TreeMap;
 /// applies them.
 ///
 /// Each namespace is requested by name, because `--unshare-all` and the options ending in `-try`
-/// would silently omit namespaces that the machine doesn't allow. The root and `/dev` are temporary
-/// file systems, which are writable until `--remount-ro`. `/dev/shm` is another one, and is as
-/// large as the program's memory limit, so that only that limit restricts it. bubblewrap reads the
-/// options from a file, because everyone on the machine, including the program, could read them on
-/// a command line.
+/// would silently omit namespaces that the machine doesn't allow.
+///
+/// The root and `/dev` are temporary file systems, which are writable until `--remount-ro`.
+/// `/dev/shm` is also a temporary file system. Its size equals the program's memory limit, so that
+/// it adds no tighter limit of its own.
+///
+/// bubblewrap reads the options from a file, because everyone on the machine, including the
+/// program, could read them on a command line.
 final class BwrapOptions {
   /// The file descriptors that bubblewrap reads from and writes to.
   static final int STATUS_DESCRIPTOR = 7;
@@ -24,13 +27,14 @@ final class BwrapOptions {
   static final int OPTIONS_DESCRIPTOR = 8;
   static final int FILTER_DESCRIPTOR = 9;
 
-  /// The first process of a [ReusableSandbox], which is a copy of the shell at descriptor 6.
+  /// The executable that a [ReusableSandbox] runs as its first process. It is a copy of the shell,
+  /// which bubblewrap reads from file descriptor 6.
   static final String INIT = "/dev/sh";
 
   /// The extra options for a reusable sandbox, whose first process (PID 1) runs one command after
-  /// another. Commands can't stop the first process of their namespace. They can't access its
-  /// memory or descriptors either, because its executable is unreadable: see `PR_SET_DUMPABLE` in
-  /// prctl(2).
+  /// another. The commands can't stop that process, because it is the first of their namespace.
+  /// They can't access its memory or descriptors either, because its executable is unreadable: see
+  /// `PR_SET_DUMPABLE` in prctl(2).
   static final List<String> FOR_INIT =
       List.of("--as-pid-1", "--perms", "0111", "--file", "6", INIT, "--mqueue", "/dev/mqueue");
 
@@ -41,8 +45,9 @@ final class BwrapOptions {
   /// Makes bubblewrap wait for one byte on descriptor 3 before it starts the program.
   static final List<String> WAIT_BEFORE_START = List.of("--block-fd", "3");
 
-  /// The options that are newer than bubblewrap 0.4. Where they are missing, the seccomp filter,
-  /// polling and an empty environment take their place.
+  /// The options that were added after bubblewrap 0.4, and are left out if the installed version
+  /// lacks them. The seccomp filter then replaces `--disable-userns`, polling replaces `--size`,
+  /// and starting with an empty environment replaces `--clearenv`.
   static final Set<String> OPTIONAL = Set.of("--disable-userns", "--size", "--perms", "--clearenv");
 
   private BwrapOptions() {}

@@ -14,12 +14,17 @@ import org.slf4j.LoggerFactory;
 
 /// Finds and opens the cgroups that this process may use to limit sandboxed programs.
 ///
-/// Version 1 is preferred if it has any of the limiting controllers, because a machine with both
-/// versions keeps its controllers there. Under systemd, this process may subdivide a version 2
-/// subtree only if the subtree was delegated. Systemd 251 and later mark such a folder with the
-/// attribute `user.delegate`. If the subtree wasn't delegated, this class asks systemd for a scope.
-/// If systemd refuses, the current cgroup is used provided that it contains only this process, as
-/// in a dedicated unit.
+/// Cgroups version 1 is preferred if it has the memory, pids or cpu controller, because a machine
+/// with both versions keeps its controllers in version 1.
+///
+/// With version 2 under systemd, this process may create child cgroups only in a subtree that was
+/// delegated to it. The choices are tried in this order:
+///
+/// 1. The current cgroup, if it was delegated. Systemd 251 and later mark such a folder with the
+///    attribute `user.delegate`.
+/// 2. A new scope, requested from systemd.
+/// 3. The current cgroup after all, provided that it contains only this process, as in a dedicated
+///    unit.
 final class CgroupFinder {
   static final String DELEGATION_ADVICE =
       """
@@ -100,7 +105,10 @@ final class CgroupFinder {
     return new NoCgroups(why, DELEGATION_ADVICE);
   }
 
-  /// Returns the reason why a cgroup can't be subdivided, if there is one.
+  /// Returns the reason why child cgroups can't be created in `cgroup`, if there is one.
+  ///
+  /// @param inSupervisorLeaf whether this process is already in the `supervisor` child of `cgroup`,
+  ///   where `CgroupsV2` moves the node's processes. The cgroup has then been subdivided before
   private Optional<String> rejection(Path cgroup, boolean inSupervisorLeaf) {
     if (CgroupsV2.available(cgroup).isEmpty()) {
       return Optional.of("the cgroup " + cgroup + " has no controllers");

@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Adds the follow-up work to a command whose result is its standard output: waiting for its
-/// [BackgroundProcesses], and listing the files that it left in its working folder. In a
-/// [ReusableSandbox], the sandbox's first process does this. Otherwise a shell that wraps the
-/// command does.
+/// [BackgroundProcesses], and listing the files that it left in its working folder. A shell script
+/// does this work. In a [ReusableSandbox], the script is the sandbox's first process. In other
+/// sandboxes, it is a shell that wraps the command.
 ///
-/// Either way, the script reports to the worker on standard error. Each report is a zero byte,
-/// [#MARK], a file name and another zero byte. An empty name asks the worker to call
+/// The script reports to the worker on standard error. Each report is a zero byte, [#MARK], a file
+/// name and another zero byte. A report with an empty name asks the worker to call
 /// [RunningProgram#awaitBackground].
 ///
 /// @param okStatuses the exit statuses that count as success, besides 0
@@ -21,8 +21,9 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
 
   /// Defines the shell function `_settle`, which returns when the command's background processes
   /// are done. It returns at once if the only processes are the script and the sandbox's first
-  /// process. Otherwise it sends an empty report on descriptor 3, and sleeps until the worker
-  /// releases it.
+  /// process. Otherwise it sends a report with an empty name on descriptor 3, and runs
+  /// `BackgroundProcesses.HOLD`, a very long `sleep`. The worker kills that `sleep` when the
+  /// background processes are done.
   public static final String AWAIT_BACKGROUND_FUNCTION =
       """
       _settle() {

@@ -31,9 +31,9 @@ public record EnvironmentFolder(Path host, List<Path> prefixes, Access access) {
   /// The maximum size of an environment.
   public static final long MAX_BYTES = 32 * ByteUnits.GIB;
 
-  /// The paths that can't be a prefix. bubblewrap makes each prefix a link to the environment, and
-  /// creates that link while it still sees the host's files. The link's path must therefore not
-  /// pass through any of the sandbox's mounts.
+  /// Matches the paths that can't be one of the `prefixes`. For each prefix, bubblewrap creates a
+  /// symbolic link to the environment, at a time when bubblewrap itself still sees the host's
+  /// files. The link's path must therefore not pass through any of the sandbox's mounts.
   private static final Pattern RESERVED_PATHS =
       Pattern.compile(
           "/|/tmp|/(bin|dev|env|etc|input|lib(32|64|x32)?|out|proc|program|sbin|sys|tmp/out|usr|with)(/.*)?",

@@ -38,9 +38,12 @@ public final class Folders {
     new Removal(folder).run();
   }
 
-  /// Removes a tree of any depth and size in constant memory. A program may have left folders so
-  /// deep that their paths are longer than the system allows. So each folder is moved to the top as
-  /// `moved-0`, `moved-1` and so on, and these are emptied in that order.
+  /// Removes a tree of any depth and size in constant memory.
+  ///
+  /// A program may have left folders so deep that their paths are longer than the system allows.
+  /// This class therefore never descends into a subfolder. Instead, it moves each subfolder that it
+  /// finds directly under the top folder, as `moved-0`, `moved-1` and so on, and then empties those
+  /// folders in that order.
   private static final class Removal {
     private static final String PREFIX = "moved-";
     private static final Pattern MOVED = Pattern.compile(PREFIX + "(0|[1-9]\\d{0,17})");

@@ -19,23 +19,30 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// The options with which bubblewrap builds a root from an image and its mount points.
+/// Builds the options that make bubblewrap use a container image as a sandbox's root, with other
+/// files and folders mounted into it. A *bind* is a file or folder of the host that is mounted into
+/// the image.
 ///
-/// A read-only folder can't get a new mount point, and bubblewrap would follow a link on the way to
-/// one. So each folder above such a mount point is rebuilt in the sandbox's temporary root, and its
-/// other entries are mounted one by one. For a mount point at `/opt/data/run1`, the folders `/`,
-/// `/opt` and `/opt/data` are rebuilt, while `/usr` and `/opt/conda` are mounted as a whole.
+/// There are two obstacles. A new mount point can't be created in a read-only folder, and
+/// bubblewrap would follow any symbolic link in the path to a mount point. So each folder above
+/// such a mount point is *rebuilt*: it is created empty in the sandbox's temporary root, and its
+/// other entries are mounted into it one by one. For a mount point at `/opt/data/run1`, the folders
+/// `/`, `/opt` and `/opt/data` are rebuilt, while `/usr` and `/opt/conda` are each mounted as a
+/// whole.
 ///
-/// A link on the way is replaced by a folder. With a mount point at `/bin/tool`, the link `/bin` to
-/// `usr/bin` becomes a folder with links such as `/bin/ls` to `/usr/bin/ls`. As a result, the path
-/// to a mount point never passes through a link of the image.
+/// A link in the path to a mount point is replaced by a folder. Suppose that the mount point is
+/// `/bin/tool`, and that the image's `/bin` is a link to `usr/bin`. Then `/bin` becomes a folder
+/// that contains one link for each entry: `/bin/ls` points to `/usr/bin/ls`, and so on. As a
+/// result, the path to a mount point never passes through a link of the image.
 final class ImageMounts {
   /// bubblewrap accepts 9,000 arguments, and each entry takes three.
   private static final int MAX_ENTRIES = 2_000;
 
   private static final int REPLACEMENT_CHARACTER = 0xFFFD;
 
-  /// What the image must have at a path so that the folders above it need no rebuilding.
+  /// What the image must have at a mount point so that the folders above it need no rebuilding.
+  /// `NOTHING` means that the path must not exist. It is used to hide the image's
+  /// `/etc/ld.so.preload`.
   private enum Need {
     FOLDER,
     FILE,
@@ -71,9 +78,11 @@ final class ImageMounts {
     }
   }
 
-  /// Whether the sandbox must create the working folder. It need not if the folder is at or above a
-  /// mount point, or inside a bind. It must if the folder is inside `/tmp`, which starts empty, or
-  /// if the folder is outside all mounts and the image lacks it.
+  /// Whether the sandbox must create the working folder.
+  ///
+  /// The folder already exists if it is a mount point, is above one, or is inside a bind. Otherwise
+  /// it must be created in two cases: if it is inside `/tmp`, which starts empty, or if it is
+  /// outside all mounts and the image lacks it.
   private boolean isMissing(Path folder) {
     if (mountPoints.keySet().stream().anyMatch(point -> point.startsWith(folder))
         || image.binds().stream().anyMatch(bind -> folder.startsWith(bind.path()))) {
@@ -98,7 +107,8 @@ final class ImageMounts {
     return options;
   }
 
-  /// The options for the binds and the working folder. They come after `/tmp`.
+  /// The options for the binds and the working folder. They must come after the options that mount
+  /// `/tmp`.
   List<String> bindOptions() {
     List<String> options = new ArrayList<>();
     for (Bind bind : image.binds()) {
@@ -145,7 +155,7 @@ final class ImageMounts {
     return has(point, mountPoints.getOrDefault(point, Need.FOLDER));
   }
 
-  /// Whether the image has what is needed at a path, without a link on the way.
+  /// Whether the image meets `need` at a path, and none of the path's parent folders is a link.
   private boolean has(Path path, Need need) {
     Path parent = path.resolve("..").normalize();
     if (!files.resolveFolder(parent).equals(Optional.of(parent))) {
@@ -185,7 +195,9 @@ final class ImageMounts {
     }
   }
 
-  /// Returns the options that make an entry of the image appear at `inside` in the sandbox.
+  /// Returns the options that make an entry of the image appear at `inside` in the sandbox. The two
+  /// paths differ if the entry's folder was reached through a link. In that case, `inside` becomes
+  /// a link to the entry.
   ///
   /// @param entry a path in the image, none of whose parent folders is a link
   private List<String> mountOptions(Path entry, Path inside) throws IOException {

@@ -9,9 +9,10 @@ import java.util.stream.IntStream;
 
 /// Builds the commands that start a sandboxed program inside a container image ([ImageRoot]).
 ///
-/// The program's environment variables, such as `LD_PRELOAD` or `BASH_ENV`, must not affect the
-/// [HostTools] that run before it, and must not appear on a command line. So they are passed under
-/// neutral names, as in `_v0='LD_PRELOAD=/lib/a.so'`. The last shell restores them just before it
+/// The program is started through [HostTools], which are copies of a few host programs such as
+/// `sh`. The program's environment variables, such as `LD_PRELOAD` or `BASH_ENV`, must not affect
+/// these tools, and must not appear on a command line. So each variable is passed under a neutral
+/// name, as in `_v0='LD_PRELOAD=/lib/a.so'`. The last shell restores the real names just before it
 /// executes the program.
 final class ImageStart {
   /// Removes the variables of the [HostTools], and those that their shells have added. It also
@@ -21,15 +22,17 @@ final class ImageStart {
 
   private static final String NEUTRAL_NAME_PREFIX = "_v";
 
-  /// The script for the sandbox's first process. It stays alive to adopt orphans, and because the
-  /// kernel gives process 1 no default signal handling. Its own standard error is closed, because
-  /// it would report a signal there.
+  /// The script for the sandbox's first process, a shell that runs the program as its child. The
+  /// shell stays alive for two reasons: it adopts orphaned processes, and the program must not be
+  /// process 1, which the kernel gives no default signal handling. The shell's own standard error
+  /// goes to `/dev/null`, because it would print a message there if a signal killed the program.
   private static final String FIRST_PROCESS =
       "exec 3>&2 2> /dev/null; (exec 2>&3 3>&-; %s); exit $?";
 
   private ImageStart() {}
 
-  /// The variables of the [HostTools]. Without `HOME` and `SHELL`, bash would look up its user with
+  /// Returns the environment for the [HostTools], including the program's variables under their
+  /// neutral names. `HOME` and `SHELL` are set because bash would otherwise look up its user with
   /// the image's name service modules.
   static Map<String, String> variables(SandboxRequest request) {
     Map<String, String> variables = new TreeMap<>();
@@ -49,15 +52,17 @@ final class ImageStart {
         : shell(FIRST_PROCESS.formatted("exec \"$@\""), supervised(request));
   }
 
-  /// Returns the supervisor's command, followed by the command line with which it starts the
-  /// program.
+  /// Returns the command of the image's supervisor (a host tool that runs the program), followed by
+  /// the command line with which it starts the program.
   static List<String> supervised(SandboxRequest request) {
     List<String> words = new ArrayList<>(request.image().orElseThrow().supervisor());
     words.addAll(shell(execScript(request), request.command()));
     return words;
   }
 
-  /// The script that restores the program's variables and executes its arguments.
+  /// Returns the script that restores the program's variables and executes its arguments. The
+  /// script copies the neutral variables into its first arguments, unsets the variables, exports
+  /// those arguments, and then shifts them away.
   private static String execScript(SandboxRequest request) {
     int count = request.environment().size();
     if (count == 0) {

@@ -15,11 +15,13 @@ import java.util.stream.Stream;
 
 /// Starts sandboxed programs on a machine where namespaces, and therefore bubblewrap, aren't
 /// available. A helper process (a [Launcher]) runs each program under Landlock and a
-/// [SeccompAllowList], or without isolation if the kernel lacks Landlock.
+/// [SeccompAllowList], or without isolation if the kernel lacks Landlock. `landlockAbi` is the
+/// Landlock version in use, and is 0 in that case.
 ///
 /// The launcher starts a shell with an empty environment, which waits for a line on its standard
-/// input. This class sends that line once the limits are in place. Nothing that a user supplied is
-/// executed before then, not even through `LD_PRELOAD`.
+/// input. This class sends that line once the limits are in place. The shell then runs the start
+/// script (the *orders*), which executes the program. Nothing that a user supplied is executed
+/// before then, not even through `LD_PRELOAD`.
 final class LandlockStarter implements ProgramStarter {
   private static final int PIPE_BYTES = 64 * 1024;
 
@@ -128,6 +130,10 @@ final class LandlockStarter implements ProgramStarter {
     }
   }
 
+  /// Lists the paths that the program may read and write, compiles its system call filter, and has
+  /// the launcher start the waiting shell. An administrator's own command has `RELAXED` trust, and
+  /// may access a few more paths. The request's `software` is a stored environment, such as Python
+  /// and its packages.
   private Process launch(
       Launcher launcher,
       SandboxRequest request,

@@ -14,9 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Enforces a sandbox's resource limits by polling the descendants of one process, where no cgroup
-/// enforces them. A program can exceed a limit until the next poll. Any cgroup controllers that the
-/// machine does have still apply. Thread-safe.
+/// Enforces a sandbox's resource limits where no cgroup enforces them, by polling the descendants
+/// of one process, the *root*. A program can exceed a limit until the next poll. Any cgroup
+/// controllers that the machine does have still apply. Thread-safe.
+///
+/// The root is either bubblewrap or a `Launcher`, the helper process that starts programs on a
+/// machine without namespaces. The scratch folder `onDisk` is present only for a launcher, so the
+/// code also uses it to tell the two apart.
 final class PolledGroup implements Cgroup {
   /// A folder on disk is measured once in this many polls, because all its files must be listed.
   private static final int POLLS_PER_WALK = 20;
@@ -31,7 +35,7 @@ final class PolledGroup implements Cgroup {
   private static final long NEGLIGIBLE_BYTES = 16 * ByteUnits.MIB;
 
   /// Measuring shared pages is slow, because it walks the page tables. It is therefore repeated
-  /// less often for large programs: once in `bytes in use / WALKED_BYTES_PER_POLL` polls.
+  /// less often for large programs: the interval grows by one poll for each 128 MiB in use.
   private static final long WALKED_BYTES_PER_POLL = 128 * ByteUnits.MIB;
 
   /// The memory of all processes, and that of the largest one. Both include files in memory.
@@ -42,9 +46,13 @@ final class PolledGroup implements Cgroup {
   private final SandboxLimits limits;
   private final List<String> inMemoryMounts;
   private final Optional<Path> onDisk;
+
+  /// The CPU time of the root's children that had ended before this group was created. It is
+  /// subtracted, because a launcher is reused for many programs.
   private final long earlierCpuNanos;
 
-  /// The processes seen so far, which can't be found through the root after it has exited.
+  /// The processes seen so far. They are remembered because they can't be found through the root
+  /// once the root has exited.
   @GuardedBy("this")
   private final Map<Long, ProcessHandle> seenProcesses = new HashMap<>();
 
@@ -158,9 +166,12 @@ final class PolledGroup implements Cgroup {
     return cgroup.poll();
   }
 
-  /// The memory in use. Forked processes, such as a Python `multiprocessing` pool, each report the
-  /// pages that they share: four processes that share 200 MiB add up to 800 MiB. The true figure
-  /// lies between the largest process and that sum, and is measured if the two are far apart.
+  /// Returns the memory in use, in bytes.
+  ///
+  /// Forked processes, such as a Python `multiprocessing` pool, each report the pages that they
+  /// share: four processes that share 200 MiB add up to 800 MiB. The true figure lies between the
+  /// size of the largest process and that sum. If the two are far apart, the true figure is
+  /// measured from time to time. It is always measured if the sum exceeds the memory limit.
   private long sampleMemory(List<ProcessStat> members, long fileBytes) {
     Memory resident = memory(members, fileBytes, false);
     if (resident.totalBytes() <= limits.memoryBytes()) {
@@ -229,8 +240,8 @@ final class PolledGroup implements Cgroup {
   @Override
   public synchronized void killAll() {
     if (onDisk.isEmpty() && root.isAlive()) {
-      // Stop bubblewrap before listing its descendants. It is killed next, and a child that it
-      // started after the listing would wait for it forever.
+      // Suspend bubblewrap before listing its descendants. Otherwise it could start a child after
+      // the listing, and once bubblewrap is killed, that child would wait for it forever.
       Libc.signal(root.pid(), Libc.SIGSTOP);
       CgroupFiles.awaitCondition(() ->
           ProcessStat.of(root.pid())
@@ -240,7 +251,8 @@ final class PolledGroup implements Cgroup {
     var _ = members();
     seenProcesses.values().forEach(ProcessHandle::destroyForcibly);
     if (onDisk.isPresent() && root.isAlive()) {
-      // With hidepid, /proc hides a program that isn't dumpable. Its launcher still lists it.
+      // If /proc is mounted with hidepid, it hides a program that isn't dumpable. The program still
+      // appears in the launcher's list of children.
       ProcessTree.children(root.pid()).forEach(child -> Libc.signal(child, Libc.SIGKILL));
     }
     cgroup.killAll();

@@ -19,12 +19,15 @@ import org.slf4j.LoggerFactory;
 /// that seed a generator with the time and `getpid()` would repeat each other's random numbers.
 ///
 /// Only the owner of a namespace may set its next id, and no process inside has that capability. So
-/// `nsenter` does it from outside, before any program runs there. See decision 238. Thread-safe.
+/// `nsenter` sets the id from outside, before any program runs in the sandbox. See decision 238.
+/// Thread-safe.
 final class ProcessIds {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessIds.class);
 
-  /// The step between id ranges. Multiples of the golden ratio are evenly spread, however many
-  /// there are. Consecutive ids wouldn't work, because many programs add the time to them.
+  /// The step from one sandbox's first id to the next one's, as a 32-bit fraction of the id range.
+  /// It is the fractional part of the golden ratio, whose multiples are evenly spread however many
+  /// there are. Consecutive ids wouldn't work, because many programs compute their seed as the id
+  /// plus the time, and such sums would collide.
   private static final int GOLDEN_STEP = 0x9E37_79B9;
 
   /// The upper bounds for a sandbox's first id, under the two usual values of `kernel.pid_max`.

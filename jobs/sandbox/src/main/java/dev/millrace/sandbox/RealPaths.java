@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 
 /// Rewrites the fixed paths that a sandbox normally provides, such as `/program` and `/out`, to
 /// real paths on the machine. This is needed for a program that runs without namespaces, where
-/// nothing can be mounted at those paths.
+/// nothing can be mounted at those paths. The request's `software`, a stored environment such as
+/// Python and its packages, has a fixed path too.
 ///
 /// Inside a longer text, such as a shell command, only paths to the program's own files are
 /// replaced. If `count.py` is shipped with the job, then `python3 /program/count.py` changes, but
@@ -30,8 +31,9 @@ public final class RealPaths {
 
   private static final String PATH_END = "(?![\\p{L}\\p{N}_.-])";
 
-  /// Matches the uses of `/program` itself that can't be a search pattern: `cd /program`, and an
-  /// unquoted glob such as `/program/*.R`.
+  /// Matches the two uses of the folder `/program` itself that can't be mistaken for a search
+  /// pattern, as in `awk '/program/'`. They are `cd /program`, and an unquoted glob such as
+  /// `/program/*.R`.
   private static final String PROGRAM_FOLDER =
       "(?<=\\bcd )/program(?=/?(?:[\\s;&|)]|$))|(?<=\\s)/program(?=/[\\w.-]*\\*)";
 
@@ -98,8 +100,8 @@ public final class RealPaths {
     return Pattern.compile(paths.toString());
   }
 
-  /// Whether the command or a variable of the user mentions one of the run's fixed folders, and so
-  /// may behave differently without namespaces.
+  /// Whether the command, or an environment variable that the user set, mentions `/program` or a
+  /// read-only folder such as `/input`. Such a request may behave differently without namespaces.
   public static boolean mentionsFixedFolder(SandboxRequest request) {
     List<Pattern> folders =
         Stream.concat(

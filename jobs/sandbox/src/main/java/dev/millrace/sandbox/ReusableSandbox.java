@@ -23,10 +23,12 @@ import org.jspecify.annotations.Nullable;
 /// its exit status. The sandbox ends after the first run that fails, or that leaves behind anything
 /// that isn't cleaned up. See decision 208. Thread-safe.
 ///
-/// ```
-/// idle ──▶ running ──▶ finished ──▶ idle      start, the program's end, the run's close
-///   └─────────┴───────────┴───────▶ ended     a limit, a kill, a leftover, no further run
-/// ```
+/// The sandbox is in one of four states:
+/// - *Idle*, until `start` begins a run.
+/// - *Running*, until the program exits.
+/// - *Finished*, until the caller closes the run. The sandbox is then idle again.
+/// - *Ended*. This can follow any other state, when a limit is reached, the program is killed or
+///   leaves something behind, or no further run arrives.
 final class ReusableSandbox implements AutoCloseable {
   /// A sandbox ends when it has no run for this long.
   static final long IDLE_MILLIS = 2_000;
@@ -42,8 +44,8 @@ final class ReusableSandbox implements AutoCloseable {
   /// default.
   private static final int LARGE_PIPE_BYTES = 1024 * 1024;
 
-  /// When an ordinary user's pipes hold 64 MiB, Linux limits all new ones to 8 KiB. So the large
-  /// pipes may use only a quarter of that.
+  /// Limits the number of large pipes to 16. Once an ordinary user's pipes hold 64 MiB in total,
+  /// Linux limits all new ones to 8 KiB, so the large pipes may use only a quarter of that total.
   private static final Semaphore LARGE_PIPES = new Semaphore(16);
 
   private static final int ERROR_PIPE_BYTES = 64 * 1024;
@@ -195,6 +197,8 @@ final class ReusableSandbox implements AutoCloseable {
     }
   }
 
+  /// Handles the closing of a run. If the run exited and left the sandbox reusable, the pipes are
+  /// emptied for the next run. Otherwise, the sandbox is closed.
   private synchronized void release(Run run) {
     if (!run.equals(current)) {
       return;
@@ -237,8 +241,9 @@ final class ReusableSandbox implements AutoCloseable {
   private final class Run implements RunningProgram {
     private final CleanupSteps streams;
 
-    /// Closes this process's write ends. They keep the outputs from reaching end of file before the
-    /// program has opened them.
+    /// Closes the pipes' write ends that this process holds. Holding the write ends of standard
+    /// output and standard error keeps a reader from seeing end of file before the program has
+    /// opened those pipes.
     private final CleanupSteps writers = new CleanupSteps();
 
     private final OutputStream stdin;

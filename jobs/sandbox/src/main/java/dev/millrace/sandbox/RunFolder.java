@@ -44,6 +44,8 @@ final class RunFolder {
   private final Path scratch;
   private final List<Path> readable = new ArrayList<>();
 
+  /// Creates the folder, and links the request's files into it.
+  ///
   /// @param cleanup collects the action that removes the folder, which must run only after all the
   ///   program's processes have ended
   /// @param name distinguishes the run from the others of this sandbox

@@ -23,10 +23,11 @@ public interface RunningProgram extends AutoCloseable {
   ///   failure of the program's on-disk scratch space
   SandboxEnd await();
 
-  /// Waits for the background processes of a shell command. When the command has finished, its
-  /// wrapper script runs [BackgroundProcesses#HOLD]. This method waits for that, and then until the
-  /// other processes have exited or are idle, and lets the script continue. Returns early if the
-  /// program ends.
+  /// Waits for the background processes of a shell command. Returns early if the program ends.
+  ///
+  /// When the command has finished, its wrapper script pauses by running
+  /// [BackgroundProcesses#HOLD]. This method waits until the script has reached that point, and
+  /// until all other processes have exited or are idle. It then lets the script continue.
   ///
   /// @param outputIsBlocked whether the caller is currently holding up the program's standard
   ///   output
@@ -62,11 +63,12 @@ public interface RunningProgram extends AutoCloseable {
     return false;
   }
 
-  /// Stops all its processes until [#resume]. Usually returns within milliseconds, when they have
-  /// stopped. Returns after a second if one of them waits for a disk. The pause does not count
-  /// towards the time limit.
+  /// Suspends all of the program's processes until [#resume]. Usually returns within milliseconds,
+  /// when they have stopped. Returns after a second if one of them waits for a disk. The pause does
+  /// not count towards the time limit.
   ///
-  /// @throws dev.millrace.base.MillraceException UNAVAILABLE when this machine has no freezer
+  /// @throws dev.millrace.base.MillraceException UNAVAILABLE when this machine has no cgroup
+  ///   freezer
   void pause();
 
   void resume();

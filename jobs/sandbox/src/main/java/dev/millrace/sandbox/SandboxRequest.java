@@ -17,14 +17,17 @@ import java.util.regex.Pattern;
 /// @param command the program and its arguments. The program is a path inside the sandbox, or a
 ///   name that is found in `/usr/local/bin` or `/usr/bin`. Other users of this machine can see the
 ///   arguments
-/// @param environment variables in addition to [#standardEnvironment]; no one else can read them
+/// @param environment environment variables in addition to [#standardEnvironment]; no one else can
+///   read them
 /// @param files files that the program can read but not change
-/// @param trust how far the program is confined. Without namespaces, [RealPaths] replaces paths
-///   such as `/program/run.sh` in the command and its variables
+/// @param trust how strictly the program is confined. On a machine without namespaces, paths such
+///   as `/program/run.sh` don't exist, so [RealPaths] replaces them in the command and its
+///   variables
 /// @param folders folders that the program can read but not change
-/// @param software an unpacked environment with programs and libraries. It requires a sandbox
-/// @param image replaces the machine's files. The program is then looked up in the `PATH` of
-///   `environment`, and gets no standard variables
+/// @param software an unpacked software environment, such as Python and its packages. It requires a
+///   sandbox. `withEnvironment` sets this or `image`, not the variables
+/// @param image a container image that replaces the machine's files. The program is then looked up
+///   in the `PATH` of `environment`, and gets no standard variables
 public record SandboxRequest(
     List<String> command,
     Map<String, String> environment,
@@ -177,8 +180,9 @@ public record SandboxRequest(
     return VARIABLE.matcher(name).matches();
   }
 
-  /// The size of the largest file that the program has space for: in its scratch folder, in shared
-  /// memory, or in the environment that it unpacks. A writable bind enforces its own limit.
+  /// Returns the size of the largest file that the program has space for, whether in its scratch
+  /// folder, in shared memory, or in the software environment that it unpacks. The size is
+  /// unlimited if the image has a writable bind mount, because that mount enforces its own limit.
   long maxFileBytes() {
     if (image.stream().flatMap(root -> root.binds().stream()).anyMatch(Bind::writable)) {
       return UNLIMITED_BYTES;

@@ -28,12 +28,16 @@ import org.slf4j.LoggerFactory;
 /// <folder>/filter             the seccomp program
 /// <folder>/groups             the list of cgroups that were created
 /// <folder>/attempts/…         the files of running attempts
-/// <folder>/shown              files prepared for programs; as root, <a public folder>/TAG
+/// <shown>                     files prepared for programs (ExposedFiles)
 /// <shown>-views               stored files that programs see
 /// <shown>-environments        unpacked environments
 /// <shown>-runs                the folders of runs without namespaces
 /// <shown>-scratch             the mount for on-disk scratch space
 /// ```
+///
+/// Normally, `<shown>` is `<folder>/shown`. If the node runs as root, programs run as another user,
+/// so `<shown>` is placed in a public folder that this user can enter, and is named by a hash of
+/// `<folder>`.
 ///
 /// If the process is killed, the next start removes what it left behind.
 final class SandboxResources implements AutoCloseable {

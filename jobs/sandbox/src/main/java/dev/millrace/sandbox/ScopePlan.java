@@ -5,11 +5,13 @@ import java.nio.file.Path;
 /// How a process under systemd obtains a cgroup that it may subdivide: by asking the system's or
 /// the user's service manager for a transient scope. Each scope starts with one process.
 ///
-/// A node that runs as a service is never moved out of it, because the limits and other settings of
-/// its unit must continue to apply. If the node's user may write to the manager's whole cgroup
-/// hierarchy, the programs get a separate scope, and the node stays where it is. That doesn't work
-/// from a login session, whose cgroup belongs to root, so that only the manager can move a process
-/// out of it. In that case the node itself moves into the new scope, and creates the programs'
+/// A node that runs as a service is never moved out of that service's cgroup, because the limits
+/// and other settings of its unit must continue to apply. If the node's user may write to the
+/// manager's whole cgroup hierarchy, the programs get a separate scope beside the node.
+///
+/// A separate scope doesn't work from a login session. The session's cgroup belongs to root, so
+/// only the manager can move a process out of it, and the node couldn't move its programs into the
+/// scope. In that case the node itself is moved into the new scope, and creates the programs'
 /// cgroups there.
 enum ScopePlan {
   /// Root asks the system's manager for a scope that holds only programs.

@@ -14,7 +14,8 @@ import static dev.millrace.sandbox.SeccompFilter.RETURN;
 import java.util.List;
 
 /// Builds the seccomp filter for the *restricted* sandbox level, which is used on machines without
-/// namespaces. Only the system calls in `allowed-calls.txt` are allowed.
+/// namespaces. Only the system calls in `allowed-calls.txt` are allowed. Each line of that file
+/// gives a call's name, its numbers on x86-64 and AArch64, and its `Rule`.
 ///
 /// A program at that level usually runs with the node's user id. Landlock keeps it from opening the
 /// node's files and memory. This filter blocks the other things that a user may do to their own
@@ -40,9 +41,9 @@ final class SeccompAllowList {
     /// A call that changes file metadata. Unless the request is `relaxed`, it succeeds without
     /// effect, so that `tar`, `cp` and `gzip` work.
     METADATA,
-    /// A call that sets file times. It works like [#METADATA], except that setting a path's times
-    /// to the present fails, because callers such as `touch` take success to mean that the file
-    /// exists.
+    /// A call that sets file times. It works like [#METADATA], with one exception: unless the
+    /// request is `relaxed`, a call that sets a path's times to the current time fails. Pretending
+    /// to succeed would make callers such as `touch` believe that the file exists.
     TOUCH
   }
 

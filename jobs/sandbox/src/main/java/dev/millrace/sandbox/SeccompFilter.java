@@ -8,28 +8,29 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/// A seccomp program in the kernel's classic BPF. It defines which system calls a sandboxed program
-/// may make. Everything is allowed except:
+/// A seccomp program in the kernel's classic BPF, which defines the system calls that a sandboxed
+/// program may make. The filter from `compileDenyList` allows everything except the following:
 ///
-/// - calls of another architecture end the process, and those of x86's x32 table do not exist;
-/// - [DeniedCall]: EPERM;
-/// - `clone` with a new namespace: EPERM. `clone3` does not exist for programs, because a filter
-///   cannot see its flags; libraries then use `clone`;
-/// - `socket` of other families than local, IPv4, IPv6 and netlink: EAFNOSUPPORT. Network
+/// - A call for another architecture kills the process. Calls in x86's x32 table fail with ENOSYS.
+/// - Each [DeniedCall] fails with EPERM.
+/// - `clone` fails with EPERM if it would create a namespace. `clone3` fails with ENOSYS, because a
+///   filter cannot see its flags; libraries then fall back to `clone`.
+/// - `socket` fails with EAFNOSUPPORT for any family but local, IPv4, IPv6 and netlink. Network
 ///   namespaces do not isolate the sockets of virtual machines (`AF_VSOCK`), and the other families
-///   are rarely used code of the kernel;
-/// - `ioctl` that puts characters into a terminal: EPERM.
+///   would expose rarely used kernel code.
+/// - An `ioctl` that injects characters into a terminal fails with EPERM.
 ///
-/// The program consists of instructions of eight bytes in the machine's (little-endian) order,
+/// Each instruction has eight bytes in the machine's (little-endian) order: an opcode, the number
+/// of instructions to skip if a test is true (`jt`) or false (`jf`), and an operand (`k`).
 ///
 /// ```
 /// offset  0      2    3    4
 ///         code   jt   jf   k
 /// ```
 ///
-/// It reads the kernel's `struct seccomp_data`: the call's number at offset 0, the architecture at
-/// 4, and the arguments of 64 bits each from 16 on. (linux/filter.h, linux/seccomp.h,
-/// Documentation/userspace-api/seccomp_filter.rst)
+/// The program reads the kernel's `struct seccomp_data`, which has the call's number at offset 0,
+/// the architecture at offset 4, and the 64-bit arguments from offset 16 on. See linux/filter.h,
+/// linux/seccomp.h and Documentation/userspace-api/seccomp_filter.rst.
 final class SeccompFilter {
   static final int INSTRUCTION_BYTES = 8;
 

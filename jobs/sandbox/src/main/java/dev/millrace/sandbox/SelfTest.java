@@ -27,9 +27,11 @@ import java.util.stream.Stream;
 /// Tests this machine's sandbox by running programs that try to break out of it or exceed its
 /// limits. Each [IsolationProperty] that is tested becomes a line of the [SandboxReport].
 ///
-/// One run tests all properties that can be tested together, and four more runs test one limit
-/// each. This takes less than a second, or twenty times as long on a machine that is emulated or
-/// very busy.
+/// The sandbox is built with bubblewrap where Linux namespaces are available, and with Landlock
+/// otherwise. A single *probe* script tests all the properties that can be tested together.
+/// Separate runs test the memory limit, the process limit, the CPU limit, and that killing a
+/// program leaves no process behind. The whole test takes less than a second, or twenty times as
+/// long on a machine that is emulated or very busy.
 final class SelfTest {
   /// The time limit that stops a test run that hangs.
   private static final int HANG_MILLIS = 120_000;
@@ -52,8 +54,8 @@ final class SelfTest {
   /// bash, retry for seconds when they can't start a process.
   private static final int FORK_MILLIS = 1_000;
 
-  /// The process limit test is given extra time for this many sandbox starts, so that its time
-  /// limit reflects the machine's current speed.
+  /// The time limit of the process limit test is extended by this multiple of the measured time to
+  /// start a sandbox, so that it reflects the machine's current speed.
   private static final int FORK_STARTS = 5;
 
   private static final int FORKS = 48;
@@ -68,9 +70,9 @@ final class SelfTest {
   private static final String FORK =
       "i=0; while [ $i -lt " + FORKS + " ]; do sleep 9 & i=$((i + 1)); echo forked; done";
 
-  /// A script that uses more CPU time than the test's quota allows in one scheduling period. The
-  /// quota is so small that setting up the sandbox nearly uses it up. With a larger one, the
-  /// program wouldn't be throttled on a busy machine.
+  /// A script that uses more CPU time than the quota in `CPU_TEST_LIMITS` allows in one scheduling
+  /// period. That quota is so small that setting up the sandbox nearly uses it up. With a larger
+  /// quota, the script wouldn't be throttled on a busy machine.
   private static final String BURN_CPU =
       "burn() { i=0; while [ $i -lt 5000 ]; do i=$((i + 1)); done; }; burn & burn; wait";
 
@@ -184,6 +186,8 @@ final class SelfTest {
         + (abi == 1 ? "; programs can't rename files across folders" : "");
   }
 
+  /// Whether bubblewrap can limit the size of the scratch space. If it can't, that limit is
+  /// enforced by polling.
   private boolean hasSizedScratch() {
     return start instanceof BubblewrapStarter bubblewrap && bubblewrap.supports("--size");
   }
@@ -198,6 +202,8 @@ final class SelfTest {
             title, tried + ", and it ended with " + end, SandboxAdvice.forUnfinishedTest(end));
   }
 
+  /// Turns the error from a failed sandbox start into a missing property. An error that mentions
+  /// the cgroup's process file is reported under the memory limit, and any other under namespaces.
   private Property refused(String why) {
     return why.contains(CgroupFiles.PROCESSES)
         ? Property.missing(
@@ -269,14 +275,16 @@ final class SelfTest {
   }
 
   /// Runs the probe script, which tries to reach the host's files, network and processes, and
-  /// returns the properties that it tested.
+  /// returns the properties that it tested. This method sets up three targets outside the sandbox
+  /// for the script to try: a file, a listening socket and a process.
   ///
-  /// @param firstProcess the name that the first process inside must have
+  /// @param firstProcess the name that the first process inside the sandbox must have, or an empty
+  ///   string if the sandbox has no namespaces
   private List<Property> probeIsolation(
       Function<SandboxRequest, RunningProgram> starter, String firstProcess) throws IOException {
     List<Property> found = new ArrayList<>();
     Path hostFile =
-        // house: it stays empty
+        // house: a plain temporary file is safe here, because nothing is written to it
         Files.createTempFile(
             "millrace-host",
             ".txt",
@@ -291,7 +299,7 @@ final class SelfTest {
       resources
           .exposedFiles()
           .orElseThrow()
-          .giveToSandboxUser(hostFile); // so that only the sandbox protects it
+          .giveToSandboxUser(hostFile); // Only the sandbox must protect the file.
       String target = start.level().hasNamespaces() ? canary : Long.toString(process.pid());
       String probeInput =
           hostFile + "\n" + listener.getLocalPort() + "\n" + target + "\n" + firstProcess + "\n";
@@ -353,7 +361,9 @@ final class SelfTest {
             outcome.end());
   }
 
-  /// Tests that a program can't exceed its process limit.
+  /// Tests that a program can't exceed its process limit. With namespaces, bubblewrap's own
+  /// processes use up the extra `SANDBOX_PROCESSES` that each cgroup allows. Without namespaces,
+  /// the program can use those too.
   ///
   /// @param startMillis how long it currently takes to set up a sandbox
   private Property testProcessLimit(long startMillis) {
@@ -395,6 +405,8 @@ final class SelfTest {
             end);
   }
 
+  /// Reports a limit whose test failed. The limit counts as optional only if it is the CPU limit
+  /// and the machine has no cgroup controller for it.
   private Property limitNotEnforced(
       IsolationProperty isolationProperty, Controller controller, String detail, SandboxEnd end) {
     CgroupFactory cgroupFactory = resources.cgroupFactory();

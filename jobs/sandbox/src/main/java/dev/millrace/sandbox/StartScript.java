@@ -17,13 +17,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Builds the shell script that starts an attempt, before the shell is replaced by the program. The
-/// script joins the cgroups, so the limits apply from the program's first instruction.
+/// Builds the shell scripts that start a user's program. Each start (an *attempt*) begins with a
+/// shell, which joins the cgroups and later replaces itself with the program. The limits therefore
+/// apply from the program's first instruction.
 ///
-/// For a sandbox, the script then waits for a line on its standard input. Meanwhile an *orders*
-/// file is written, which the script then runs. It sets the kernel's per-process limits (a tighter
-/// existing limit stays in force), opens bubblewrap's files on their descriptors, and executes the
-/// command. If the process that started the shell dies, the line never arrives and the shell exits.
+/// If the program is to run in a sandbox, the shell waits for a line on its standard input after
+/// joining the cgroups. The node writes a second script, the *orders* file, and then sends that
+/// line. The shell runs the orders, which set the kernel's per-process limits, open bubblewrap's
+/// files on their descriptors, and execute the command. An existing limit that is tighter stays in
+/// force. If the node dies first, the line never arrives and the shell exits.
 final class StartScript {
   private static final String JOIN =
       """
@@ -63,8 +65,8 @@ final class StartScript {
 
   private static final String OPEN_FILES = "ulimit -n 1024";
 
-  /// Pipeline tools that sort or merge expect a limit like Docker's. If the node's own limit is
-  /// lower, a step gets that.
+  /// The limit on open files for a workflow step. Pipeline tools that sort or merge expect a limit
+  /// as high as Docker's. If the node's own hard limit is lower, the step gets that limit instead.
   private static final String OPEN_FILES_OF_STEPS =
       "ulimit -n 65536 || ulimit -n \"$(ulimit -H -n)\"";
 
@@ -90,9 +92,10 @@ final class StartScript {
 
   /// The files that an attempt reads and writes, besides its standard streams.
   ///
-  /// @param orders the text of [#orders]
-  /// @param status written by bubblewrap
-  /// @param options read by bubblewrap
+  /// @param orders the script that the waiting shell runs, as returned by [#orders]
+  /// @param status the file to which bubblewrap writes its status
+  /// @param options the file from which bubblewrap reads its options
+  /// @param filter the seccomp filter
   record Files(Path orders, Path status, Path options, Path filter) {}
 
   /// The command that joins cgroups, waits, and then follows the file `orders`.
@@ -142,6 +145,8 @@ final class StartScript {
         "");
   }
 
+  /// Returns the `ulimit` commands for open files, file size and CPU time. A request whose
+  /// container image doesn't use the default layout is a workflow step.
   private static String processLimits(SandboxRequest request) {
     SandboxLimits limits = request.limits();
     long blocks = (request.maxFileBytes() + FILE_SPARE_BYTES) / BLOCK_BYTES;

@@ -25,15 +25,13 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One execution of a user's program as operating system processes, usually in a sandbox. A
-/// dedicated thread watches it from the start, stops it when it exceeds a limit, and then makes
-/// sure that no process or cgroup is left.
+/// One execution (an *attempt*) of a user's program as operating system processes, usually in a
+/// sandbox. A dedicated thread watches it from the start, stops it when it exceeds a limit, and
+/// then makes sure that no process or cgroup is left.
 ///
-/// ```
-/// running ──▶ paused ──▶ running          pause, resume
-///    └───────────┴─────▶ ended            by itself, by a signal, at a limit; the group is empty
-///                            └──▶ closed    files and streams are released
-/// ```
+/// A running program can be paused and resumed. Whether it is running or paused, it ends when it
+/// exits, is killed or exceeds a limit. Its cgroup is then empty. Closing this object afterwards
+/// releases the program's files and streams.
 final class SupervisedProcess implements RunningProgram {
   private static final Logger LOG = LoggerFactory.getLogger(SupervisedProcess.class);
 
@@ -67,6 +65,8 @@ final class SupervisedProcess implements RunningProgram {
   private final PeekableInput stderr;
   private final CompletableFuture<SandboxEnd> end = new CompletableFuture<>();
 
+  /// Why the program is being stopped, or `NONE` if nothing has tried to stop it. Only the first
+  /// cause is kept.
   @GuardedBy("this")
   private Cause cause = Cause.NONE;
 
@@ -152,6 +152,7 @@ final class SupervisedProcess implements RunningProgram {
     }
   }
 
+  /// Returns the time that counts against the time limit, which excludes the time spent paused.
   @GuardedBy("this")
   private long runNanos() {
     return paused ? usedNanos : usedNanos + clock.nanoTime() - resumedNanos;
@@ -369,8 +370,8 @@ final class SupervisedProcess implements RunningProgram {
         .orElseThrow(() -> new IOException("its first process is gone"));
   }
 
-  /// Waits until bubblewrap has created the namespaces and mapped the user, and returns what
-  /// [#firstProcess] would. Returns nothing if the sandbox ends first.
+  /// Waits until bubblewrap has created the namespaces and mapped the user, and returns the `/proc`
+  /// folder of the first process inside the sandbox. Returns empty if the sandbox ends first.
   Optional<Path> awaitNamespaces() {
     for (long pause = FIRST_SWEEP_NANOS;
         !end.isDone();

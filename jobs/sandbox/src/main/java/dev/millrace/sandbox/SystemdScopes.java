@@ -43,6 +43,9 @@ final class SystemdScopes implements Scopes {
     this.name = name;
   }
 
+  /// Asks systemd for a scope, and waits until its first process has been moved there. With the
+  /// plan `USER_MOVED`, which is used in a login session, that process is the node itself.
+  /// Otherwise it is a placeholder process.
   @Override
   public Response requestScope(Path group, Path folder) {
     ScopePlan plan = ScopePlan.of(facts.userId(), group);

@@ -13,8 +13,9 @@ public record QueryPosition(int line, int column) {
       Pattern.compile("sql: line ([1-9]\\d{0,5}), column ([1-9]\\d{0,5}): ");
 
   /// Locates an error in the user's query. The engine reports errors with an excerpt of the
-  /// statement that it ran, which wraps the user's text in more SQL. Returns empty unless exactly
-  /// one token matches the excerpt best.
+  /// statement that it ran, which wraps the user's text in more SQL. This method finds the token of
+  /// `sql` whose surroundings best match the marked part of the excerpt. It returns empty if no
+  /// token matches, or if several match equally well.
   ///
   /// @param at the offset in the excerpt at which the engine's error marker begins
   public static Optional<QueryPosition> find(String sql, String excerpt, int at, int length) {
@@ -52,8 +53,9 @@ public record QueryPosition(int line, int column) {
     return Map.of("line", Integer.toString(line), "column", Integer.toString(column));
   }
 
-  /// Returns the position of the error in a failed query. Earlier releases reported the position
-  /// only in the message text, so that is parsed as a fallback.
+  /// Returns the position of the error in a failed query. A failure without a structured reason
+  /// comes from an earlier release, which reported the position only in the message text. In that
+  /// case, the text is parsed.
   public static Optional<QueryPosition> of(ErrorMessage failure) {
     if (failure.info().map(ErrorInfo::reason).orElse("").isEmpty()) {
       return parseFromMessage(failure.text());

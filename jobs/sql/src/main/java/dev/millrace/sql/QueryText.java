@@ -148,10 +148,12 @@ public final class QueryText {
     return List.copyOf(rawParquet);
   }
 
-  /// Returns a query in which a local path is replaced wherever it refers to files. Ordinary string
-  /// literals with the same text are left unchanged. To tell the two apart, each occurrence in turn
-  /// is replaced by a probe path, and the query is analysed to see whether the probe appears among
-  /// its file names.
+  /// Returns the query with the local path `name` replaced wherever it refers to files. Ordinary
+  /// string literals with the same text are left unchanged.
+  ///
+  /// To test one occurrence, this method replaces it with a made-up probe path and analyses the
+  /// resulting query. If the probe appears among that query's file names, the occurrence refers to
+  /// files.
   public static String replaceLocalPath(String sql, String name, String replacement) {
     String probe = "probe-" + Integer.toHexString(sql.hashCode()) + "/";
     Map<Token, String> uses = new LinkedHashMap<>();
@@ -230,8 +232,9 @@ public final class QueryText {
     return text.append(sql, copied, tokens.getLast().end()).toString();
   }
 
-  /// Collects the file names in a statement. Returns the statement with the local paths that it
-  /// passes to DuckDB's readers replaced by the paths of the uploaded copies.
+  /// Collects the file names in a statement, and returns the statement in the form that the engine
+  /// needs. The only change concerns local paths that are passed to DuckDB's reader functions: each
+  /// is replaced by the path of its uploaded copy.
   private String scan(String sql) {
     Map<Token, String> copies = new LinkedHashMap<>();
     List<Token> tokens = Token.split(sql);

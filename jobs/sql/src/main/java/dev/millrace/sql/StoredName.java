@@ -8,11 +8,12 @@ import dev.millrace.model.KeySelection;
 import dev.millrace.model.TemporaryNames;
 import java.util.List;
 
-/// A file name, folder or pattern that a SQL query refers to. A name without [#SCHEME] is a path on
-/// the client, which uploads the matching files.
+/// A file name, folder or pattern that a SQL query refers to. A name without [#SCHEME] is *local*:
+/// it is a path on the client, which uploads the matching files.
 ///
 /// Each input of the query's job has a *label*, which is its full `mr://` name or its path on the
-/// client. The server only compares a local name with these labels.
+/// client. The server uses a local name only to select inputs by their labels, and never opens it
+/// as a path.
 ///
 /// @param text the name as written in the query
 public record StoredName(String text, BucketName bucket, KeySelection keys) {
@@ -79,15 +80,17 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
     return local() ? "" : SCHEME + bucket + "/";
   }
 
-  /// Whether this is a folder or pattern, and the input's path below it contains a temporary file
-  /// name (see `TemporaryNames`).
+  /// Whether a folder or pattern has picked up a temporary file. That is the case if the part of
+  /// `label` below the folder contains a temporary file name (see `TemporaryNames`). Always false
+  /// if this is the name of a single file.
   public boolean matchesTemporaryFile(String label) {
     return !keys.single()
         && TemporaryNames.occurIn(keys.path(label.substring(labelPrefix().length())));
   }
 
-  /// Whether this is a folder or pattern that matches the input without explicitly asking for
-  /// analysis results, the files that Millrace's analyses write (see `AnalysisResults.isNamed`).
+  /// Whether a folder or pattern matches an input without explicitly asking for analysis results,
+  /// which are the files that Millrace's analyses write. `AnalysisResults.isNamed` decides what
+  /// counts as asking for them. Always false if this is the name of a single file.
   public boolean matchesWithoutRequestingResults(String label) {
     return !keys.single() && !AnalysisResults.isNamed(keys.path(keys.name()), label);
   }

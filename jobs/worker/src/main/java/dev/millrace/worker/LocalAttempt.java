@@ -41,22 +41,25 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs one attempt of one task on this worker, in these steps:
+/// Runs one *attempt*, which is one execution of a task on this worker. A *slot* is the worker's
+/// capacity to run one task, and attempts take turns in the slots. An attempt has these phases:
 ///
-/// 1. If the task starts processes, it waits for their memory and cores to be reserved.
+/// 1. If the task starts processes, the attempt waits for their memory and cores to be reserved.
 ///
 /// 2. It waits at the `SliceGate` for a slot and computes, yielding the slot whenever it is another
 ///    attempt's turn.
 ///
 /// 3. It waits for its output to become durable, without holding a slot.
 ///
-/// Short `--each` tasks are grouped by [TaskPacks] into *packs*, which share one thread and one
-/// reservation of memory and cores.
+/// Short `--each` tasks are grouped by [TaskPacks] into *packs*. The tasks of a pack run one after
+/// another on the same thread, under one reservation of memory and cores.
 ///
-/// Cancellation sets a flag that reads, writes and [TaskContext#check] test. The thread is not
-/// interrupted. If the thread never returns from a plug-in, the attempt ends without it.
+/// Cancellation sets a flag, which is tested by every read and write and by [TaskContext#check].
+/// The thread is not interrupted. If the thread is stuck in a plug-in, `giveUp` fails the attempt
+/// and abandons the thread.
 final class LocalAttempt implements Runnable {
-  /// The maximum size of the state that a task returns, which is stored in a row of the catalog.
+  /// The maximum size of a task's *state*, the small partial result that its program returns. The
+  /// state is stored in a row of the catalog.
   static final long MAX_STATE_BYTES = TaskResult.STATE_BYTES;
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalAttempt.class);
@@ -96,7 +99,10 @@ final class LocalAttempt implements Runnable {
   private final TaskMeter meter;
   private volatile boolean cancelled;
   private volatile Consumer<MillraceException> cancelListener = _ -> {};
+
+  /// Whether the attempt was already failed by `giveUp`, while its thread was stuck in a plug-in.
   private volatile boolean givenUp;
+
   private volatile boolean waitsForResources;
   private volatile long bytesRead;
 
@@ -184,7 +190,8 @@ final class LocalAttempt implements Runnable {
   private record Computed(
       TaskOutput output, Map<String, Long> counters, Bytes state, long elapsedMillis) {}
 
-  /// Runs the task and those that join its pack, and reports how each one ended.
+  /// Runs this attempt, and then each further attempt that joins its pack, and reports how each one
+  /// ended.
   @Override
   public void run() {
     TaskPacks.Pack pack = parts.packs().newPack();
@@ -235,8 +242,9 @@ final class LocalAttempt implements Runnable {
         && files.isOneSmallFile();
   }
 
-  /// Leaves the slot, and waits for the disks on another thread. That thread releases a permit of
-  /// [Parts#smallFileDiskWaitPermits].
+  /// Reports that the attempt has left its slot, and waits for its output to become durable on
+  /// another thread. The caller must have acquired a permit from [Parts#smallFileDiskWaitPermits],
+  /// which that thread releases.
   private void endInBackground(Computed computed) {
     try {
       report(new TaskReport.LeftSlot(order.attempt()));
@@ -332,6 +340,8 @@ final class LocalAttempt implements Runnable {
     }
   }
 
+  /// Returns the memory and cores to reserve. The job's limits are multiplied by `limitFactor`,
+  /// which is raised for a retry after the task has hit a limit.
   private Resources demand() {
     return parts
         .reservations()
@@ -388,6 +398,8 @@ final class LocalAttempt implements Runnable {
     }
   }
 
+  /// Runs the program, and returns the task's state. A task in stage 0 reads the job's input files.
+  /// A task in a later stage reads the results of the previous stage.
   private Bytes runCall(Call call, TaskOutput output, Context context) throws IOException {
     if (output instanceof StepOutput step) {
       step.run(stdoutLog, context);
@@ -541,7 +553,8 @@ final class LocalAttempt implements Runnable {
       }
     }
 
-    /// Fails the attempt without waiting for its thread. The thread keeps its tools, because the
+    /// Fails the attempt without waiting for its thread, which is stuck in a plug-in. The thread's
+    /// `TaskTools` (its buffer and cached resources) are not returned to the pool, because the
     /// plug-in may still be using them.
     @Override
     public void giveUp(MillraceException why) {

@@ -34,8 +34,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// A worker that runs tasks in this process. Tasks are CPU-bound, so each has a platform thread.
-/// [SliceGate] lets only as many compute at once as there are slots. While one task's output
-/// becomes durable, the next task is already computing in its slot.
+/// The worker has a fixed number of *slots*, usually one per core, and [SliceGate] lets only one
+/// task compute in each slot at a time. While one task's output becomes durable, the next task is
+/// already computing in its slot.
 public final class LocalWorker implements Worker {
   /// How many tasks per slot the worker accepts at once. They share the slots by time slicing, and
   /// each holds memory for its input and output.
@@ -158,7 +159,8 @@ public final class LocalWorker implements Worker {
       return Acknowledgement.TAKEN;
     }
     try {
-      // A closing worker may already have cancelled its attempts, so it must refuse this one.
+      // If the worker is closing, it may already have cancelled its attempts, so this attempt must
+      // not join a pack. `execute` then rejects it.
       if (threads.isShutDown() || !parts.packs().add(attempt)) {
         threads.execute(attempt);
       }

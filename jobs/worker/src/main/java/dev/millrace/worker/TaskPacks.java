@@ -15,10 +15,14 @@ import org.jspecify.annotations.Nullable;
 /// Runs consecutive short tasks of one job as a *pack*, which shares one thread and one reservation
 /// of memory and cores. Thread-safe. See decision 248.
 ///
-/// When a task reports that it has left its slot, a balancer in the same process responds by
-/// starting the next task before that report returns. If that task belongs to the same job and
-/// needs the same reservation, the reporting thread runs it. No task ever waits in a pack behind
-/// another one, and each is still reported as a separate attempt.
+/// A pack grows while a task reports that it has finished computing and left its slot. A balancer
+/// (job scheduler) in the same process responds to that report by starting the next task, before
+/// the reporting call returns. For the duration of that call, the pack is *open*. If the new task
+/// belongs to the same job and needs the same reservation, it joins the pack, and the reporting
+/// thread runs it next.
+///
+/// No task ever waits in a pack behind another one, and each is still reported as a separate
+/// attempt.
 final class TaskPacks {
   /// A pack takes no further task once it has held its reservation for this long. This bounds the
   /// delay for other commands on the machine that wait for memory or cores.
@@ -72,8 +76,11 @@ final class TaskPacks {
       }
     }
 
-    /// Runs `leaveSlot`, and returns the attempt that has joined the pack in the meantime. If there
-    /// is none, the reservation has been released.
+    /// Runs `leaveSlot` with the pack open, and returns the attempt that joined the pack during
+    /// that call. If none joined, this method releases the reservation.
+    ///
+    /// @param computed the attempt that has just finished computing
+    /// @param leaveSlot reports to the balancer that `computed` has left its slot
     Optional<LocalAttempt> leaveSlotAndTakeNext(LocalAttempt computed, Runnable leaveSlot) {
       if (clock.nanoTime() - reservedNanos >= MAX_PACK_NANOS) {
         release();

@@ -41,14 +41,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps the master keys on a master or gateway (a key *holder*) in sync with the leader's. A
-/// holder's *key ring* is the set of master keys that it has. Thread-safe.
+/// holder's *key ring* is the set of master keys that it has. The `KeyRegister` is the catalog's
+/// record of which key is in use. Thread-safe.
 ///
 /// A rotation has three steps:
 ///
 /// 1. Every holder that isn't lost receives the new key. The key is now *prepared*: holders use it
 ///    only to decrypt.
 ///
-/// 2. The catalog records the key. A key that isn't recorded was never used, and is replaced.
+/// 2. The catalog records the key. If the rotation stops before this step, the key was never used,
+///    and the next rotation replaces it.
 ///
 /// 3. Every holder starts encrypting with the key.
 ///
@@ -149,7 +151,8 @@ public final class ClusterKeys {
     }
   }
 
-  /// Serves the keys to other holders while this master is the leader.
+  /// Serves the keys to other holders while this master is the leader. Before each response,
+  /// `term.confirm()` checks with a quorum that this master still leads.
   ///
   /// @throws MillraceException UNAVAILABLE if this master lacks the current key, and no node that
   ///   has it responds
@@ -161,8 +164,9 @@ public final class ClusterKeys {
         (holder, holderKey) -> {
           activateIfPrepared(register.keyInUse());
           if (holderKey.number() > keys.current() && term.lineage() > 1) {
-            // The holder has a newer key than the leader, because the cluster was recovered from a
-            // master that had missed a rotation. Adopt the holder's keys.
+            // A lineage above 1 means that the catalog has been restored or recovered. The holder
+            // has a newer key than the leader because that recovery used a master that had missed a
+            // rotation. Adopt the holder's keys.
             changeExclusively(() -> {
               keys.adoptSuccessors(peers.call(holder, SHARE, holderKey, TIMEOUT));
               onKeysChanged.run();
@@ -224,8 +228,9 @@ public final class ClusterKeys {
     return keys.current();
   }
 
-  /// Prepares a new key. This is mutually exclusive with [#refresh], so that a deposed leader can't
-  /// replace a key that it has acknowledged to its successor.
+  /// Prepares a new key, after confirming that this master is still the leader. This shares a lock
+  /// with [#refresh]. Otherwise, a deposed leader could fetch a new key from its successor,
+  /// acknowledge it, and then overwrite it with a key of its own.
   private synchronized KeyFingerprint prepare(KeyRegister register) {
     activateIfPrepared(register.confirmedKeyInUse());
     return keys.prepareKey();

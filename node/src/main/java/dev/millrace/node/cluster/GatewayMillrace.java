@@ -26,9 +26,10 @@ public final class GatewayMillrace implements Millrace {
   /// final attempt at an unresponsive master, the search takes 15 s.
   private static final Duration LEADER_SEARCH_TIME = Duration.ofSeconds(9);
 
-  /// The longest time needed to find out that a master is unresponsive. If the first attempt at the
-  /// known leader fails within this time, its duration is deducted from `LEADER_SEARCH_TIME`. An
-  /// attempt that took longer was waiting for something else, so the search gets its full time.
+  /// The longest time needed to find out that a master is unresponsive. If a call to the known
+  /// leader fails within this time, the call counts as part of the search, and its duration is
+  /// deducted from `LEADER_SEARCH_TIME`. A call that took longer must have been waiting for
+  /// something else, so the search then gets its full time.
   private static final Duration UNRESPONSIVE_DETECTION_TIME = Duration.ofSeconds(7);
 
   private final Files files;

@@ -40,8 +40,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Implements cluster administration on the leader, for the duration of one Raft term. Messages
-/// call a node *open* when it is connected to the leader. Thread-safe.
+/// Implements cluster administration on the leader, for the duration of one Raft term. Operations
+/// call `term.confirm()` to check with a quorum that this master is still the leader. Thread-safe.
+///
+/// Messages call a node *open* when it is connected to the leader.
 public final class LeaderAdmin implements ClusterAdmin {
   private static final int MAX_TOKEN_USES = 1024;
   private static final Duration LONGEST_TOKEN_LIFETIME = Duration.ofDays(365);
@@ -228,6 +230,8 @@ public final class LeaderAdmin implements ClusterAdmin {
     return monitors.monitors();
   }
 
+  /// Raises the cluster's data format to the newest one that any node supports, and returns the
+  /// format now in effect. Fails unless all nodes support that format and are connected.
   @Override
   public int finishUpgrade() {
     changeExclusively(() -> {

@@ -23,12 +23,9 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The addresses on which a cluster node listens. They are saved in a file in its home, so that a
-/// plain `millrace up` reuses them. The file has one line:
-///
-/// ```
-/// LISTEN ADVERTISE CONTROL-PORT DATA-PORT RAFT-PORT API-PORT
-/// ```
+/// The addresses on which a cluster node listens. They are saved in a file in its home (data
+/// directory), so that a plain `millrace up` reuses them. The file has one line: `LISTEN ADVERTISE
+/// CONTROL-PORT DATA-PORT RAFT-PORT API-PORT`.
 ///
 /// @param bind the bind address of the ports that other nodes use
 /// @param apiBind the bind address of the API
@@ -45,13 +42,13 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
   private static final int MAX_PORT = 65_535;
   private static final int TRIES = 100;
 
-  /// The size of the block of ports that a process tries first. A port is chosen seconds before it
-  /// is bound, so the block is derived from the process ID to keep nodes that start together from
-  /// choosing the same ports.
+  /// When it needs free ports, a process tries them in blocks of this size, and the first block is
+  /// derived from its process ID. A port is chosen seconds before it is bound, so nodes that start
+  /// together would otherwise choose the same ports.
   private static final int PORTS_PER_PROCESS = 8;
 
-  /// How many blocks to skip between attempts. Adjacent blocks belong to the processes that were
-  /// started just after this one.
+  /// How many blocks to skip between attempts. The adjacent blocks are avoided, because they belong
+  /// to the processes that were started just after this one.
   private static final int BLOCKS_BETWEEN_TRIES = 1009;
 
   /// Chooses the addresses from the settings and the previous start, and checks that they are free.
@@ -132,8 +129,9 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
   }
 
   private record Ports(Set<Integer> taken, boolean hasSavedPorts, long pid) {
-    /// Returns the port to try. Each of a node's ports has a fixed position in the block, so that a
-    /// new choice can't take a port that was saved for another purpose.
+    /// Returns the port to try. A node's ports are always reserved in the same order, so
+    /// `taken.size()` gives each of them a fixed position in the block. This way, a new choice
+    /// can't take a port that was saved for another purpose.
     private int candidate(int attempt) {
       long block = pid + (long) attempt * BLOCKS_BETWEEN_TRIES;
       return FIRST_FREE_PORT

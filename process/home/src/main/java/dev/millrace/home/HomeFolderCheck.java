@@ -50,7 +50,8 @@ public final class HomeFolderCheck {
   public static void prepare(Path folder, Consumer<String> warn) {
     HomeFiles.makePrivateFolder(folder);
     String[] names = folder.toFile().list();
-    // Check this after listing the folder, because another command may be creating the home.
+    // Check for an existing home only after listing the folder. If another command is creating the
+    // home right now, its new files are then not mistaken for unrelated ones.
     if (names == null
         || DataFolders.at(folder).isPresent()
         || Files.exists(folder.resolve("lock"))) {

@@ -15,27 +15,29 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The clock that decides when data in a home (a node's data directory) expires. It returns the
-/// earlier of the node's clock and the [JumpProtectedTime], which accepts a jump of the system
-/// clock only after a delay. It saves its state so that a restart can't hide a clock jump.
+/// The clock that decides when data in a home (a node's data directory) expires. Thread-safe.
+///
+/// It returns the earlier of the node's clock and the *settled* time of [JumpProtectedTime], which
+/// follows a jump of the system clock only after a delay. It saves its state so that a restart
+/// can't hide a clock jump.
 ///
 /// For example, a machine is shut down on 1 March and boots with its clock at 8 March. Either a
 /// week has passed or the clock is wrong, so this clock resumes from 1 March. After running for a
 /// day, it accepts the jump and shows 9 March. Only then does data that was due on 5 March expire.
 ///
-/// The state is stored in the home's `tidied` file, with the time of the last daily cleanup:
+/// The state is stored in the home's `tidied` file, which has these lines:
 ///
-/// ```
-/// daily MILLIS
-/// settled MILLIS
-/// ahead MILLIS
-/// seen CLOCK JUMP LASTED ORIGIN UPTIME
-/// ```
+/// - `daily MILLIS` is the time of the last daily cleanup.
 ///
-/// `ahead` is the settled time plus a pending forward jump, or 0. The `seen` line, added in data
-/// format 11, holds the other fields of [JumpProtectedTime] and an uptime reading. The first
-/// releases wrote an empty file, whose modification time is the time of the last daily cleanup.
-/// Thread-safe.
+/// - `settled MILLIS` is the settled time.
+///
+/// - `ahead MILLIS` is the settled time plus a pending forward jump, or 0 if there is no such jump.
+///
+/// - `seen CLOCK JUMP LASTED ORIGIN UPTIME` holds the other three fields of [JumpProtectedTime],
+///   followed by an uptime reading. It was added in data format 11.
+///
+/// The first releases wrote an empty file, whose modification time is the time of the last daily
+/// cleanup.
 public final class HomeTime implements Clock {
   private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
 

@@ -49,8 +49,8 @@ record JumpProtectedTime(long settledMillis, long clockMillis, long jumpMillis, 
       return seen;
     }
     long jump = Math.abs(seen.jumpMillis) < Math.abs(jumpMillis) ? seen.jumpMillis : jumpMillis;
-    // After a reboot, trust the clock for the elapsed time. Otherwise a machine that only runs
-    // briefly would never catch up.
+    // After a reboot there is no measured time, so use the system clock to tell how long the jump
+    // has lasted. Otherwise a machine that only ever runs briefly would never accept the jump.
     long lasted = lastedMillis + passedMillis.orElse(Math.max(0, nowMillis - clockMillis));
     boolean plausible = jump > 0 || nowMillis >= Clock.FIRST_PLAUSIBLE_MILLIS;
     return plausible && lasted >= Math.min(Math.abs(jump), DAY_MILLIS)

@@ -35,9 +35,11 @@ public record LockHolder(long pid, String command) {
   }
 
   /// Extracts the process ID from a line such as `2: POSIX ADVISORY WRITE 24674 fe:00:2150398 0
-  /// EOF`. Lines for waiting processes have `->` after the first number, and are ignored. The
-  /// device before the inode doesn't always match the file's device, so the caller checks the
-  /// process as well.
+  /// EOF`. Lines for waiting processes have `->` after the first number, and are ignored.
+  ///
+  /// Only the inode is compared, because the device before it doesn't always match the file's
+  /// device. A line may therefore be about another file, so the caller also checks that the process
+  /// is Millrace.
   static Optional<Long> pidOf(String line, String inode) {
     String[] words = line.trim().split("\\s+", -1);
     if (words.length < 6 || !words[1].equals("POSIX") || !words[5].endsWith(":" + inode)) {

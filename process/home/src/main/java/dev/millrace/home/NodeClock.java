@@ -7,10 +7,13 @@ import dev.millrace.cluster.member.ClockVote;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The clock that all parts of a node share. It shows the machine's time unless the clocks of other
-/// cluster members outvote it. After a jump that neither a majority of those clocks nor [HomeTime]
-/// has confirmed, it also gives the range in which the true time lies. No call waits for a disk or
-/// the network. Thread-safe. See decision 191.
+/// The clock that all parts of a node share. No call waits for a disk or the network. Thread-safe.
+/// See decision 191.
+///
+/// It shows the machine's time, unless the clocks of other cluster members outvote it. After the
+/// machine's clock jumps, the true time is in doubt until a majority of the members' clocks
+/// confirms the jump, or [HomeTime] accepts it. Meanwhile, this clock also gives the range in which
+/// the true time lies.
 ///
 /// For example, the machine's clock jumps from 10:00 to 12:00. On a standalone node,
 /// [#currentMillis] and [#latestMillis] return 12:00, but [#earliestMillis] returns 10:00, so an

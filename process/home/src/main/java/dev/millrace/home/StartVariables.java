@@ -208,10 +208,12 @@ public record StartVariables(
     return targets;
   }
 
-  /// Converts MinIO's variables to settings. When Millrace stands in for MinIO, MinIO's defaults
-  /// apply, and only the domains in `MINIO_DOMAIN` are used for virtual-hosted buckets. Otherwise
-  /// `MINIO_SERVER_URL` and `MINIO_BROWSER_REDIRECT_URL` are ignored, because they may be meant for
-  /// another program.
+  /// Converts MinIO's variables to settings.
+  ///
+  /// If Millrace replaces a MinIO container (`replacesMinio`), MinIO's defaults apply, and only the
+  /// domains in `MINIO_DOMAIN` are used for virtual-hosted buckets. `MINIO_SERVER_URL` and
+  /// `MINIO_BROWSER_REDIRECT_URL` are used only in that case, because otherwise they may be meant
+  /// for another program.
   private static Map<String, String> settings(Map<String, String> unread, boolean replacesMinio) {
     Map<String, String> settings = new TreeMap<>();
     if (replacesMinio) {

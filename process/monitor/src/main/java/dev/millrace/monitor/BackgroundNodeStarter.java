@@ -45,9 +45,9 @@ public final class BackgroundNodeStarter {
   int start(List<String> options, StopSignal stop) {
     List<String> command = new ArrayList<>(List.of("setsid"));
     command.addAll(Launcher.of(terminal.context(), Map.of()).command("up", home, options));
-    // Only a node that is already a member may be left waiting for a quorum in the background. A
-    // node that is founding or joining a cluster can reach its masters, so if it prints the waiting
-    // message it is merely slow.
+    // A home with a `gateways` file is already a cluster member. Only such a node may be left
+    // waiting for a quorum in the background. A node that is founding or joining a cluster can
+    // reach its masters, so if it prints the waiting message it is merely slow.
     boolean alreadyMember = Files.exists(home.resolve("gateways"));
     output.truncateIfTooLarge();
     shownBytes = output.file().toFile().length();

@@ -78,9 +78,9 @@ final class LocalCluster {
     ConfigReader.readMonitor(file, request.settings());
   }
 
-  /// Starts the cluster and runs until shutdown is requested. Other commands wait while the
-  /// `starting` file contains the ID of a live process. They don't need the monitors, so the file
-  /// is removed before those start.
+  /// Starts the cluster and runs until shutdown is requested. During startup, the `starting` file
+  /// holds this process's id, which makes other commands wait. Those commands don't need the
+  /// monitors, so the file is removed before the monitors start.
   void run(Consumer<List<LocalNode>> onReady) {
     Path starting = request.home().resolve(LocalProcesses.NAME).resolve("starting");
     HomeFiles.writeAtomically(starting, ProcessHandle.current().pid() + "\n");
@@ -215,8 +215,9 @@ final class LocalCluster {
         : Optional.empty();
   }
 
-  /// Drops nodes that have exited. The cluster starts without an existing member that fails, such
-  /// as one that was removed, but any other failure is fatal.
+  /// Drops nodes that have exited. If the node was already a member before this start, for example
+  /// one that has since been removed, the cluster starts without it. Startup fails if a new node
+  /// exits, or if no node is left.
   private void dropExitedNodes() {
     Map.copyOf(nodes)
         .forEach((home, process) -> {

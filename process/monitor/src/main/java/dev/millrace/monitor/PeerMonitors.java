@@ -64,8 +64,8 @@ final class PeerMonitors {
             .filter(sibling -> sibling.state() == MonitorStatus.State.SILENT)
             .toList();
     if (consecutiveResponses >= SETTLING_RESPONSES && restart.isPresent()) {
-      // Require two responses in a row, because a leader that was paused sees all monitors as
-      // silent.
+      // Restart a sibling only if two responses in a row show it as silent, because a leader that
+      // has just been paused sees all monitors as silent.
       silent.stream()
           .filter(previouslySilent::contains)
           .forEach(sibling -> acquireLeaseAndRestart(sibling, restart.get()));

@@ -48,11 +48,11 @@ public record AnalysedFiles(Catalog catalog) {
         + version.toString().substring(12, 16);
   }
 
-  /// Returns a job's input files, with the main file first. The list is empty if the job record no
-  /// longer exists.
+  /// Returns a job's input files under their current names, with the main file first. The list is
+  /// empty if the job record no longer exists.
   ///
-  /// @param recorded the names of the first inputs according to the analysis record, which also
-  ///   tracks renames done by copying
+  /// @param recorded the first inputs as the analysis record lists them. Their names take
+  ///   precedence, because that record also tracks files that were renamed by copying them
   List<AnalysedFile> inputsOf(JobId id, List<Input> recorded) {
     var versions = new UncheckedVersionLookup(catalog);
     Optional<Job> job =
@@ -96,8 +96,12 @@ public record AnalysedFiles(Catalog catalog) {
   }
 
   /// Returns whether any of these files now has different content from what was analysed. A deleted
-  /// file doesn't count as replaced. This is always false for a result that belongs to one
-  /// particular file version, which is recognized by the `versionSuffix` in its path.
+  /// file doesn't count as replaced.
+  ///
+  /// If the result's path contains the `versionSuffix` of the main file, the result belongs to that
+  /// one file version. This method then always returns false.
+  ///
+  /// @param result the analysis's result folder
   boolean anyReplaced(List<AnalysedFile> files, KeyScope result) {
     var versions = new UncheckedVersionLookup(catalog);
     return files.stream()

@@ -56,6 +56,8 @@ public final class AnalysisMoves implements MoveParticipant {
     handlers.addAction(MoveOperations.NOTE_RENAME, this::recordRename);
   }
 
+  /// Updates the analysis records after a caller reports that a file or folder was renamed. Only
+  /// records whose result folder the caller may write are changed.
   private void recordRename(Caller caller, Renamed rename) {
     guard.require(caller, Right.READ, rename.from().bucket(), rename.from().path());
     guard.require(caller, Right.DELETE, rename.from().bucket(), rename.from().path());
@@ -88,7 +90,9 @@ public final class AnalysisMoves implements MoveParticipant {
     return move.sources().stream().flatMap(it -> analyses.within(it).stream()).distinct();
   }
 
-  /// Returns a warning if an analysis result may stay behind when its file is moved.
+  /// Returns a warning if an analysis's main file will move, but its result folder may stay behind.
+  /// That happens if the result has no new name in this move, or if its destination already holds
+  /// another analysis.
   private Optional<String> leftBehindWarning(Move move, FileAnalysis analysis) {
     KeyScope result = analysis.result();
     if (move.newNameOf(analysis.mainFile()).filter(to -> !isSkipped(move, to)).isEmpty()
@@ -111,6 +115,7 @@ public final class AnalysisMoves implements MoveParticipant {
                 .formatted(Text.printable(to.toString()), stays));
   }
 
+  /// Whether the move will skip this destination because it already exists.
   private boolean isSkipped(Move move, KeyScope target) {
     return move.skips() && hasFiles(target);
   }
@@ -128,8 +133,9 @@ public final class AnalysisMoves implements MoveParticipant {
     return versions.find(file).flatMap(it -> it.stored().producer());
   }
 
-  /// Deletes the files of a replaced analysis that no moved file will overwrite. Otherwise they
-  /// would look like part of the moved analysis.
+  /// Prepares for a result folder to be moved from `from` to `to`, where it will replace another
+  /// analysis. This method deletes the files of that other analysis that the move won't overwrite.
+  /// Otherwise they would look like part of the moved analysis.
   private void deleteSurplus(Caller caller, KeyScope from, KeyScope to) {
     Optional<JobId> replaced = producer(to);
     if (replaced.isEmpty() || producer(from).filter(it -> !it.equals(replaced.get())).isEmpty()) {
@@ -146,8 +152,9 @@ public final class AnalysisMoves implements MoveParticipant {
         });
   }
 
-  /// Predicts the effects of a later move that a rule makes as a consequence of this one. There are
-  /// none, because a rule moves a result only after its job has finished.
+  /// Predicts the effects of a follow-up move, which an automation rule makes as a consequence of
+  /// the user's move. There are none, because a rule moves a result only after its job has
+  /// finished.
   @Override
   public List<Effect> predict(Move consequence) {
     return List.of();

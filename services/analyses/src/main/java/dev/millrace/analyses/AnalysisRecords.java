@@ -50,10 +50,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Starts, lists and deletes analyses of patient-monitor recordings. An analysis is a job that
-/// writes a report to a result folder. It is identified by that folder, and is visible to everyone
-/// who may read it. Its state isn't stored, but derived from its job and its report. Its `Review`
-/// tracks whether a person needs to look at the findings. Thread-safe.
+/// Starts, lists and deletes analyses of patient-monitor recordings. Thread-safe.
+///
+/// An analysis is a job that writes a report to a result folder. The analysis is identified by that
+/// folder, and is visible to everyone who may read the folder. Its state, such as running or
+/// failed, isn't stored, but derived from its job and its report. Its `Review` tracks whether a
+/// person needs to look at the findings, and `Review.standing()` is the review's status.
 public final class AnalysisRecords {
   private static final int PAGE = 200;
 
@@ -90,12 +92,15 @@ public final class AnalysisRecords {
     handlers.addAction(AnalysisOperations.DELETE_ANALYSIS, this::delete);
   }
 
-  /// Starts an analysis for a rule.
+  /// Starts an analysis on behalf of an automation rule.
   ///
   /// @param jobs the job interface with the caller's permissions
-  /// @param findings how much detail the rule sends to alert recipients
-  /// @param recomputed whether only the built-in analysis has changed since the current result was
-  ///   computed. The job then has a low priority, and only new or worse findings are reported
+  /// @param rule the rule's name
+  /// @param findings how much detail the rule sends to alert recipients, or empty if it sends no
+  ///   messages
+  /// @param recomputed whether an existing result is being recomputed only because the built-in
+  ///   analysis has changed. The job then has a low priority, and only new or worse findings are
+  ///   reported
   public Analysis start(
       Caller caller,
       AnalysisOperations.Start request,
@@ -120,9 +125,12 @@ public final class AnalysisRecords {
   }
 
   /// Returns the findings that users already know from the result that is about to be recomputed,
-  /// so that they aren't reported again. If that result's review is pending or closed, or its
-  /// notification hasn't been sent yet, returns the findings that the review inherited from its own
-  /// predecessor instead.
+  /// so that they aren't reported again.
+  ///
+  /// Normally, these are the findings in the existing report. But users haven't been told of that
+  /// report if its review is pending or closed, or if its notification hasn't been sent yet. In
+  /// those cases, this method returns the known findings that the review carried over from the
+  /// result before it, if any.
   private Optional<Review.Earlier> previouslyReportedFindings(AnalysisOperations.Start request) {
     Review review =
         records
@@ -159,7 +167,8 @@ public final class AnalysisRecords {
     Template template = BuiltIn.fromNameOrJson(request.template());
     TemplateRecords.requireFormat(records, template);
 
-    // Release 0.3 would not delete the index entries of a review.
+    // Reviews are stored only once the data format that introduced moves is enabled. Until then,
+    // release 0.3 may still use the catalog, and it would not delete the index entries of a review.
     boolean reviewsSupported = records.isFormatEnabled(FeatureFormat.MOVES);
     JobProgress progress =
         jobs.submit(
@@ -189,7 +198,7 @@ public final class AnalysisRecords {
     }
     if (earlier.isPresent() && may(caller, Right.DELETE, started)) {
       earlier.filter(it -> !it.job().equals(started.job())).ifPresent(this::cancel);
-      // The new result may not overwrite every file of the earlier one.
+      // Delete the earlier result's files, because the new result might not overwrite all of them.
       Set<JobId> current = new HashSet<>(List.of(started.job()));
       progress.job().reusedFrom().ifPresent(current::add);
       deleteResult(caller, started, current);
@@ -197,8 +206,9 @@ public final class AnalysisRecords {
     return view(started).orElseGet(() -> view(started, State.WAITING, Optional.empty()));
   }
 
-  /// Returns the job's overwrite mode. Files saved while the analysis runs are kept, except for the
-  /// output of the analysis that it replaces, which may still be running.
+  /// Returns the job's overwrite policy, or empty if the data format doesn't support one yet. The
+  /// policy protects files that are saved while the analysis runs. It makes an exception for the
+  /// output of the analysis being replaced, because that analysis may still be running.
   private Optional<Overwrite> overwrite(AnalysisOperations.Start request) {
     if (!records.isFormatEnabled(FeatureFormat.RELEASE_07)) {
       return Optional.empty();
@@ -209,7 +219,9 @@ public final class AnalysisRecords {
   }
 
   /// Closes the reviews of earlier, inconclusive analyses of the same recording, wherever their
-  /// results are stored. If the new analysis is inconclusive too, it is listed in their place.
+  /// results are stored. An analysis is inconclusive if it stopped with a question, failed or could
+  /// not be judged. If the new analysis is inconclusive too, it is listed for review instead of
+  /// them.
   private void closeInconclusiveReviews(StoredAnalysis started) {
     List<String> terms =
         Stream.of(Review.Status.QUESTION, Review.Status.FAILED, Review.Status.NOT_JUDGED)
@@ -276,7 +288,9 @@ public final class AnalysisRecords {
                 : input.equals(fileOrFolder));
   }
 
-  /// Describes an analysis, or returns empty if its result files were deleted directly.
+  /// Converts a stored analysis to the form that callers receive, including its current state.
+  /// Returns empty if its result files were deleted directly. A job whose record no longer exists
+  /// counts as succeeded.
   Optional<Analysis> view(StoredAnalysis analysis) {
     Optional<JobInfo> job = unlessMissing(() -> engine.jobs().progress(analysis.job()).job());
     return switch (job.map(JobInfo::state).orElse(JobState.SUCCEEDED)) {
@@ -352,6 +366,8 @@ public final class AnalysisRecords {
 
   /// Deletes the files that jobs wrote to the result folder. Users' own files are kept, and so are
   /// the results of other recordings in subfolders.
+  ///
+  /// @param except the jobs whose files are kept
   private void deleteResult(Caller caller, StoredAnalysis analysis, Set<JobId> except) {
     String folder = analysis.path() + "/";
     Files files = guard.files(caller);

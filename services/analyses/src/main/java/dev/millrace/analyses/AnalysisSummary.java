@@ -60,8 +60,9 @@ record AnalysisSummary(
         worst.standing, worst.priority, worst.severity, worst.text + more, digests(summaries));
   }
 
-  /// Computes the digests of the findings. A severe finding also gets the digest of a moderate one,
-  /// so a result that is no worse than another has a subset of its digests.
+  /// Computes digests that allow the findings of two results to be compared. A severe finding gets
+  /// two digests, one as severe and one as moderate. If a result is no worse than another, its
+  /// digests are therefore a subset of the other's.
   private static List<Integer> digests(List<PersonSummary> persons) {
     List<Integer> digests = new ArrayList<>();
     Map<String, Integer> counts = new HashMap<>();

@@ -175,13 +175,15 @@ public final class FileAnalyses {
     return versions.job(id).flatMap(Job::reusedFrom).orElse(id);
   }
 
-  /// Returns the analyses of the current content of a main file and its companion files. Those that
-  /// list the main file under its current name come first, and then the newest.
+  /// Returns the analyses of a recording's current content. The main file must have the given
+  /// content, and the companion files must be unchanged too. Analyses that list the main file under
+  /// its current name come first, and otherwise newer ones come first.
   ///
-  /// An analysis that read the same content under another name may reveal that the file was
-  /// renamed. Its record is then updated.
+  /// If an analysis read the same content under another name, the file may have been renamed. In
+  /// that case, this method updates the analysis record with the new names.
   ///
-  /// @param isTemporary tests whether the record for a given result folder may be updated
+  /// @param file the main file
+  /// @param mayChange tests whether the record for a given result folder may be updated
   List<StoredAnalysis> of(KeyScope file, ContentTag content, Predicate<KeyScope> mayChange) {
     List<StoredAnalysis> found = new ArrayList<>();
     for (Row<StoredAnalysis> row : index.find(List.of(FileIndex.term(content)))) {
@@ -205,8 +207,9 @@ public final class FileAnalyses {
     return found;
   }
 
-  /// Returns whether the analysis is still valid: either its result is in place, or its job hasn't
-  /// succeeded. A different result may have been moved into its folder.
+  /// Returns whether the analysis record is still valid. It is if the result folder holds this
+  /// analysis's report, or if the job hasn't succeeded and so has no report to check. A record
+  /// becomes invalid when, for example, a different result is moved into its folder.
   boolean isStillValid(StoredAnalysis analysis) {
     return hasResult(analysis, analysis.resultFolder())
         || versions
@@ -215,8 +218,9 @@ public final class FileAnalyses {
             .isPresent();
   }
 
-  /// Returns the record changes needed for keys that are being moved. A result's location follows
-  /// its report or, if there is no report, its main file.
+  /// Returns the changes to analysis records that are needed for keys that are being moved. If a
+  /// report moves, the record's result folder becomes the report's new folder. If the analysis has
+  /// no report, its result folder is renamed when its main file moves.
   List<RecordChange> changesForMove(Move move, List<MovedKey> keys) {
     Map<KeyScope, MovedKey> byName = new HashMap<>();
     List<String> terms = new ArrayList<>();
@@ -270,7 +274,7 @@ public final class FileAnalyses {
 
   /// Updates the records whose inputs or results have moved from `from` to `to`.
   ///
-  /// @param isTemporary tests whether the record for a given result may be changed
+  /// @param mayChange tests whether the record for a given result folder may be updated
   void followRename(KeyScope from, KeyScope to, Predicate<KeyScope> mayChange) {
     for (Row<StoredAnalysis> row : index.find(List.of(FileIndex.termPrefix(from)))) {
       var _ = followRename(row, new Rename(from, to), mayChange);
@@ -326,6 +330,7 @@ public final class FileAnalyses {
         .filter(version -> ContentTag.of(version).equals(content));
   }
 
+  /// Whether `folder` holds the report that this analysis produced.
   boolean hasResult(StoredAnalysis analysis, KeyScope folder) {
     return resultFile(analysis, folder, Report.FILE).isPresent();
   }

@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Notifies alert recipients about analysed recordings that need attention (findings). This applies
-/// only to analyses that were started by a rule, the automation that processes new files in a
-/// folder. Each channel receives a message once, unless the sender crashes just after sending it.
-/// Thread-safe.
+/// Sends a message to the alert recipients when an analysed recording needs attention. Such a
+/// recording is called a *finding* here. Messages are sent only for analyses that were started by a
+/// *rule*, the automation that processes new files in a folder. Each channel receives a message
+/// once, unless the sender crashes just after sending it. Thread-safe.
 ///
 /// @param wanted given a rule's name, returns how much detail the rule's messages currently
 ///   contain, or empty if the rule no longer sends any

@@ -55,9 +55,9 @@ public record RecordingResults(
   boolean mayRead(Caller caller, StoredAnalysis stored) {
     StoredAnalysis analysis = analyses.withAllInputs(stored);
     int inputs = analysis.inputs().size();
-    // A stored analysis lists at most `MAX_INPUTS` inputs, and only the job record has the rest.
-    // Exactly that many could mean that the job record is gone and the list is incomplete, so
-    // access is denied.
+    // The record lists at most `MAX_INPUTS` inputs, and `withAllInputs` adds the rest from the job
+    // record. If there are still exactly `MAX_INPUTS`, the job record may be gone and the list
+    // incomplete, so access is denied.
     return inputs != StoredAnalysis.MAX_INPUTS
         && inputs == analysis.contents().size()
         && IntStream.range(0, inputs)

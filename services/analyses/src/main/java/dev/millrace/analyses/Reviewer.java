@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 /// needs a person's attention. This runs as a background task, and also on demand when findings are
 /// listed. Thread-safe. See decision 156.
 public final class Reviewer {
-  /// The age at which a review is closed if the analysis comes from an earlier release or has lost
-  /// its result.
+  /// The age up to which an analysis counts as recent. An older analysis gets a closed review if it
+  /// comes from a release that had no reviews, or if its result has been deleted.
   private static final Duration MAX_RECENT_AGE = Duration.ofDays(30);
 
   /// The maximum number of records that one step reads.
@@ -139,16 +139,21 @@ public final class Reviewer {
     return analysisSummary;
   }
 
-  /// Closes the review of an old analysis whose result has been deleted. A recent result may still
-  /// be restored from the trash.
+  /// Closes the review of an analysis whose result has been deleted, unless the analysis is recent.
+  /// A recent result may still be restored from the trash.
   void closeIfOld(Row<StoredAnalysis> row) {
     if (!isRecent(row.value())) {
       var _ = analyses.tryUpdate(row, row.value().with(Review.CLOSED));
     }
   }
 
-  /// Returns the next state of a review, or empty while the public URL needed for its message is
-  /// unknown.
+  /// Computes the next state of a review from the analysis's summary, which is empty while the job
+  /// is unfinished.
+  ///
+  /// If a recomputed result has nothing new to report, it sends no message and keeps the earlier
+  /// "seen" mark. Otherwise, when the status changes and a rule has requested a message, this
+  /// method fills in the message's link and details. It returns empty if that link can't be built
+  /// yet because the public URL is unknown.
   private Optional<Review> nextReview(
       StoredAnalysis analysis, Review before, Optional<AnalysisSummary> analysisSummary) {
     Status status = analysisSummary.map(AnalysisSummary::standing).orElse(Status.PENDING);

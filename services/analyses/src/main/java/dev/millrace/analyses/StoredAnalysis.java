@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /// The catalog record of an analysis, which is a job that reads a recording and writes a report
 /// into a result folder. The record is keyed by the `BUCKET/PATH` of that folder, and can also be
-/// found through the search terms that `terms` returns.
+/// found through the search terms that `indexTerms` returns.
 ///
 /// @param inputs the input files, starting with the recording's main file and limited to the first
 ///   `MAX_INPUTS`

@@ -35,9 +35,12 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Lists the open findings: analyses of recordings that need a person's attention and haven't been
-/// marked as seen. A caller sees a finding if they may read its result or its recording. This class
-/// reads only the index entries for the caller's folders, and checks each one against the current
-/// permissions and files. Thread-safe.
+/// marked as seen. Each analysis has a *review*, which holds its status (`standing`) and records
+/// whether someone has marked it as seen. Thread-safe.
+///
+/// A caller sees a finding if they may read its result or its recording. This class reads only the
+/// index entries for the caller's folders, and checks each one against the current permissions and
+/// files.
 ///
 /// @param byRecording decides whether a caller may read an analysis because they may read its
 ///   recording
@@ -50,7 +53,8 @@ public record UnreviewedAnalyses(
   /// The prefix of an item id, which is followed by the job id.
   private static final String ITEM_ID_PREFIX = "recording-";
 
-  /// The limits on index entries read and analyses checked, for each review status.
+  /// Limits for each review status: at most `MAX_ENTRIES` index entries are read, and at most
+  /// `MAX_COUNTED` analyses are checked.
   private static final int MAX_ENTRIES = 4000;
 
   private static final int MAX_COUNTED = 200;
@@ -62,6 +66,8 @@ public record UnreviewedAnalyses(
   /// masters.
   private static final int CONCURRENT_QUERIES = 16;
 
+  /// The statuses that need attention, each with the topic under which it is listed. Other statuses
+  /// are never listed.
   private static final Map<Status, Topic> TOPICS =
       new EnumMap<>(
           Map.of(
@@ -83,7 +89,8 @@ public record UnreviewedAnalyses(
         .map(id -> JobId.parse(id.substring(ITEM_ID_PREFIX.length())));
   }
 
-  /// Lists the open findings, worst first.
+  /// Lists the open findings, worst first. The result also says how many were found, whether there
+  /// may be more, and whether the caller's folders contain any analysis at all.
   ///
   /// @param personallySeenIds the ids of items that the caller has marked as seen for themselves
   ///   only
@@ -159,8 +166,12 @@ public record UnreviewedAnalyses(
             MAX_ENTRIES);
   }
 
-  /// Whether the caller may see an analysis. One without a result is shown only if its job hasn't
-  /// succeeded. Its review is closed here if it is old.
+  /// Whether an analysis should be shown to the caller. If its result exists, the caller must be
+  /// allowed to read either the result or the recording.
+  ///
+  /// If there is no result, the caller must be allowed to read the recording, and the job must not
+  /// have succeeded. A successful job without a result means that the result was deleted. As a side
+  /// effect, this method closes the review of an old analysis that has no result.
   private boolean isShown(Caller caller, Row<StoredAnalysis> row) {
     StoredAnalysis analysis = row.value();
     if (analyses.hasResult(analysis, analysis.resultFolder())) {
@@ -171,8 +182,11 @@ public record UnreviewedAnalyses(
   }
 
   /// Returns whether a worse analysis of the same recording hides this one, so that each recording
-  /// is listed only once. If the worse analysis was marked as seen, it still hides this one, unless
-  /// this one was started later than the mark.
+  /// is listed only once.
+  ///
+  /// A worse analysis that was marked as seen still hides this one, unless this one is newer. For a
+  /// mark that applies to everyone, "newer" means started after the mark was set. For a personal
+  /// mark, it means started after the worse analysis.
   private boolean isHiddenByWorseAnalysis(
       Caller caller, StoredAnalysis analysis, Set<String> personallySeenIds) {
     return analyses
@@ -220,8 +234,9 @@ public record UnreviewedAnalyses(
                         analysisSummary.severity())));
   }
 
-  /// Returns the name to display: the recording's if possible, otherwise the result's. An uploaded
-  /// local file is stored under a meaningless name.
+  /// Returns the name to display, which is normally the recording's. The result's name is used
+  /// instead if the caller may not read the recording, or if the recording is in a system bucket.
+  /// Uploaded local files are stored there under meaningless names.
   private KeyScope shownName(Caller caller, StoredAnalysis analysis) {
     KeyScope main = analysis.input(0);
     return !main.bucket().system() && guard.may(caller, Right.READ, main.bucket(), main.path())
@@ -248,8 +263,8 @@ public record UnreviewedAnalyses(
                     "analysis: it was deleted or rerun, or you may not read it: look under Analyses"));
     StoredAnalysis analysis = row.value();
     Review review = analysis.review().orElseThrow();
-    // A review can also be closed by age or by a later analysis, so only the report shows whether
-    // the analysis failed.
+    // The stored status isn't enough, because a review can also be closed by age or by a later
+    // analysis. Only the report shows whether the analysis failed.
     Status status = reviewer.review(row).map(AnalysisSummary::standing).orElse(Status.PENDING);
     boolean resultIsReadable = mayReadResult(caller, analysis);
     return new Finding(

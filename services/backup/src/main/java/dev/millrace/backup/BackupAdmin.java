@@ -61,6 +61,10 @@ import java.util.function.Supplier;
 /// Handles the administrative requests in [BackupOperations]: managing backup *targets*
 /// (destinations), the schedule, and backup tasks. A target may consist of several disks that are
 /// rotated. Thread-safe.
+///
+/// Some requests call `requireFormat`, which refuses a newer feature until the whole cluster has
+/// been upgraded. For example, the data format `FeatureFormat.MOVES` guarantees that no 0.3.0 node
+/// remains.
 public final class BackupAdmin {
 
   private static final Duration POLL = Duration.ofMillis(20);
@@ -157,8 +161,8 @@ public final class BackupAdmin {
       catalogRecords.requireFormat(FeatureFormat.MOVES);
     }
     AddedTarget added = master.add(new BackupMaster.Addition(request, true));
-    // `record` is used instead of a catalog command of its own, because the failure of such a
-    // command would lose the only response that contains the recovery key.
+    // `audit.record` never fails. Writing the audit entry with a catalog command could fail, and
+    // the caller would then lose the only response that contains the recovery key.
     audit.record(caller, "add-backup-target", added.target());
     return added;
   }
@@ -181,7 +185,8 @@ public final class BackupAdmin {
   }
 
   /// Replaces a target's recovery key. Only the catalog changes here, and each disk is updated by
-  /// its next task.
+  /// its next task. The request is refused if the target's `owner` is empty, which means that this
+  /// store was restored and hasn't taken over the target yet.
   private AddedTarget replaceKey(Caller caller, OfTarget request) {
     catalogRecords.requireFormat(FeatureFormat.MOVES);
     String address = records.target(request.target()).address();
@@ -306,6 +311,7 @@ public final class BackupAdmin {
     return task;
   }
 
+  /// Returns a task's state, after waiting up to half a second for the task to finish.
   private BackupTask await(String id) {
     BackupTask task = tasks.find(id);
     for (int poll = 0; poll < POLLS && task.report().isEmpty(); poll++) {
@@ -332,6 +338,9 @@ public final class BackupAdmin {
                 false));
   }
 
+  /// Ends the pause that follows a restore, or only reports what would expire if the request is a
+  /// dry run. While `nextVolume` is present, file contents still have to be copied from the backup,
+  /// so the request is refused.
   private BackupReport resume(Caller caller, ResumeStore request) {
     BackupRecords.Restored restored =
         records

@@ -54,8 +54,14 @@ public final class BackupScheduler {
     this.clock = clock;
   }
 
-  /// Starts a task. A backup that can't start is recorded as a failure of its target, unless the
-  /// target has rotating disks and none is connected. Thread-safe.
+  /// Starts a task. Thread-safe.
+  ///
+  /// If a task that creates a snapshot can't start, the error is also recorded in its target's
+  /// status, except in these cases:
+  ///
+  /// - Another task is running (`RECORD_EXISTS`).
+  /// - The store is paused after a restore.
+  /// - The target has several rotating disks, and none is connected (`NO_SUCH_FILE`).
   BackupTask start(StartBackupTask request) {
     var task = new BackupTask(ids.timeOrdered().toString(), request, 0, 0, Optional.empty());
     try {
@@ -76,6 +82,9 @@ public final class BackupScheduler {
     return duties.start(Duty.BACKUPS, this::step);
   }
 
+  /// Checks the running task if there is one, and otherwise starts a backup that is due. No backup
+  /// is started while `records.restored()` is present, which means that the store is paused after a
+  /// restore.
   void step() {
     var running = tasks.running();
     if (running.isPresent()) {

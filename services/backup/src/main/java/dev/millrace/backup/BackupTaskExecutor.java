@@ -45,9 +45,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Performs each kind of backup task on one target, such as creating a snapshot, verifying, pruning
-/// old snapshots or restoring files, and records the results in the catalog. A target may have
-/// several removable disks, and its *marker* file says which one is connected and which store owns
-/// it.
+/// old snapshots or restoring files, and records the results in the catalog.
+///
+/// A target may have several removable disks. A *marker* file on each disk gives the disk's name
+/// and the store that owns it. For each disk, the catalog lists the snapshots that should be there
+/// (`KnownSnapshots`). *Held* snapshots may have been written by another store, so they are never
+/// pruned automatically.
 final class BackupTaskExecutor {
 
   /// The number of tries for an operation. It is retried after a leader change, or if a chunk that
@@ -71,8 +74,9 @@ final class BackupTaskExecutor {
   private final Path scratch;
   private final TaskProgress progress;
 
-  /// True if no 0.3.0 master remains. Such a master would prune without regard to second copies or
-  /// the store's list of snapshots.
+  /// True if no 0.3.0 master remains, which the data format `MOVES` guarantees. When such a master
+  /// prunes, it ignores the second copies that a target keeps of some files, and the catalog's list
+  /// of expected snapshots. Both features are therefore off until this is true.
   private final boolean upgraded;
 
   BackupTaskExecutor(
@@ -155,7 +159,9 @@ final class BackupTaskExecutor {
     return parts.store().clock().currentMillis();
   }
 
-  /// Returns the marker of a target that this task is about to write to, after checking its owner.
+  /// Returns the marker of a target that this task is about to write to, after checking that this
+  /// store owns it. If the recovery key has been replaced, this also begins switching the disk to
+  /// the new key.
   private TargetMarker requireOwnedMarker() {
     return repository.beginKeyChange(repository.requireOwner(records.target(address).owner()));
   }
@@ -169,6 +175,12 @@ final class BackupTaskExecutor {
     return upgraded ? disk(marker) : KnownSnapshots.NONE;
   }
 
+  /// Writes a snapshot, checks and repairs the target, and records whether the snapshot is
+  /// complete. It then renews the target's object locks.
+  ///
+  /// It also stores a fingerprint of the list of erased files in the disk's record, to show which
+  /// erasures the disk is up to date with. If some erasures are delayed, it stores the fingerprint
+  /// of the empty list instead.
   private BackupReport createSnapshot() {
     TargetMarker marker = requireOwnedMarker();
     KnownSnapshots knownSnapshots = knownSnapshots(marker);
@@ -243,6 +255,9 @@ final class BackupTaskExecutor {
     return report;
   }
 
+  /// Runs a scheduled backup: creates a snapshot, prunes old ones if that succeeded, and verifies
+  /// the next part of the target. If the target is full, it prunes first and tries the snapshot
+  /// again.
   private BackupReport scheduled() {
     BackupReport saved;
     try {
@@ -300,6 +315,9 @@ final class BackupTaskExecutor {
     return failures;
   }
 
+  /// Returns the pruning policy for scheduled backups. It keeps what the retention rule requires,
+  /// and all recent snapshots. `cleanMillis` is a time such that the disk holds no data that was
+  /// deleted before it.
   private Pruning.Policy scheduledPolicy(boolean targetIsFull) {
     Clock clock = parts.store().clock();
     long cleanMillis = disk(requireOwnedMarker()).stored().cleanMillis();
@@ -313,10 +331,11 @@ final class BackupTaskExecutor {
               .forEach(it -> kept.add(it.id()));
           return kept;
         },
-        // Decides whether to remove all unused data. That is done if the target is full, or if
-        // files were erased and older snapshots have gone since the last such cleanup, so that
-        // erased data disappears with its last snapshot. Otherwise, unused data waits until
-        // repacking is worthwhile.
+        // Given the time of the oldest snapshot that is kept, decides whether to remove all unused
+        // data now. Normally, unused data stays until repacking is worthwhile.
+        // There are two exceptions. One is a full target. The other is that files have been erased,
+        // and the oldest snapshot is newer than at the last complete cleanup. This ensures that
+        // erased data disappears together with the last snapshot that contains it.
         oldestMillis ->
             targetIsFull || (oldestMillis > cleanMillis && !ErasedList.read(catalog).isEmpty()));
   }
@@ -364,6 +383,8 @@ final class BackupTaskExecutor {
         .map(it -> verb + it.id() + " of " + Instant.ofEpochSecond(it.createdMillis() / 1000));
   }
 
+  /// Removes one snapshot. If the request gives `MISSING` instead of an id, this stops expecting
+  /// the snapshots that have disappeared from the disk.
   private BackupReport forget(StartBackupTask request) {
     String which = request.forget().orElseThrow();
     TargetMarker marker = requireOwnedMarker();
@@ -374,7 +395,8 @@ final class BackupTaskExecutor {
       ids = disk.stored().snapshots().missing();
       disk.recordDeleted(ids);
       if (!ids.isEmpty()) {
-        // An older copy of the target may contain data that has since been erased.
+        // The disk may have been replaced by an older copy, which could contain data that has since
+        // been erased. A time of 0 marks it as never cleaned.
         disk.update(it -> it.withCleanMillis(0));
       }
     } else {

@@ -61,8 +61,11 @@ final class ClusterDataRestore {
     }
   }
 
-  /// Records that a volume is done. A finished volume is never filled again, so one with unreadable
-  /// data first gets a second attempt.
+  /// Records that a volume is done. A finished volume is never filled again, so the task fails the
+  /// first time that some of a volume's data can't be read from the target. When the user runs it
+  /// again, it retries that volume and then continues regardless.
+  ///
+  /// @param missing the total number of chunks that couldn't be restored so far in this run
   private void finishVolume(long volume, long missing) {
     Optional<String> unreadable = repository.firstUnreadable();
     if (missing > missingBefore

@@ -39,8 +39,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs backup operations on this master, or on a standalone machine. It uses a thread only while a
-/// task is running.
+/// Runs backup operations on this master, or on a standalone machine. It claims each task in the
+/// catalog, and then runs it with a `BackupTaskExecutor`. It uses a thread only while a task is
+/// running.
+///
+/// A `SealedTarget` is a backup target's address together with its encrypted secrets. Each disk of
+/// a target has a *marker* file, which gives the disk's name and the store that owns it.
 public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
 
   /// The dependencies of the master, which doesn't close any of them.
@@ -134,8 +138,8 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
           new SnapshotFiles(repository, Optional.of(request.snapshot()), parts.home(), () -> {})) {
         return FolderListing.read(files, request, erased);
       } finally {
-        // Skip this while a task is running: it may be moving packs, and will find any damage
-        // itself.
+        // Record any damage that the listing found, unless a task is running. That task may be
+        // moving the target's pack files, and will find real damage itself.
         if (repository.hasSeenDamage() && tasks.running().isEmpty()) {
           new Verification(repository, KnownSnapshots.NONE, TaskProgress.of(() -> {}))
               .recordDamageAfterReading(parts.home())

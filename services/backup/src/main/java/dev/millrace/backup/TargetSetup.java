@@ -36,11 +36,20 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Registers a backup target, which is a folder or an S3 location. It sets up a new target, adds
-/// another removable disk that is used at the same path, or takes over a target that already
-/// contains backups of this store.
+/// Registers a backup target, which is a folder or an S3 location. There are three cases:
+///
+/// - If the request has a recovery key, `takeOver` adopts a target that already contains backups of
+///   this store.
+/// - Otherwise, if the target is already registered, `addDisk` adds another removable disk that is
+///   used at the same path.
+/// - Otherwise, `create` sets up a new target.
 ///
 /// Each disk has a *marker* file with an owner id, which identifies the store that may write to it.
+/// In a restored store, the catalog's owner id for a target is empty until the store takes the
+/// target over.
+///
+/// A disk's `cleanMillis` promises that it holds no data that was deleted before that time. It is
+/// set to 0 for a disk that already has contents.
 final class TargetSetup {
 
   private static final String SAME_DISK =
@@ -176,9 +185,9 @@ final class TargetSetup {
                 .withEarlierKey(!earlierKeys.isEmpty()));
   }
 
-  /// Handles a new disk that is a copy of a registered one, by removing the copy's snapshots from
-  /// the original disk's record. If the new disk has every snapshot expected on the original, it is
-  /// the original itself, and is rejected.
+  /// Handles a new disk whose marker says that it is an already registered disk. If it has every
+  /// snapshot expected on the registered disk, it is taken to be that disk itself, and is rejected.
+  /// Otherwise, it is a copy, and its snapshots are removed from the registered disk's record.
   private void detachCopiedDisk(Repository copy, TargetMarker marker) {
     String address = copy.target().address();
     List<String> ids = copy.snapshots().ids();
@@ -200,8 +209,9 @@ final class TargetSetup {
         });
   }
 
-  /// Makes this store the owner of a target that already has backups. Returns the ids of the
-  /// snapshots that are *held*, which means never pruned (see `UnrecognizedSnapshots`).
+  /// Makes this store the owner of a target that already has backups. Returns the ids of the *held*
+  /// snapshots. Another store may have written them, so they are never pruned automatically (see
+  /// `UnrecognizedSnapshots`).
   private List<String> takeOver(
       TargetSecrets suppliedSecrets,
       Optional<BackupRecords.StoredTarget> known,
@@ -213,8 +223,9 @@ final class TargetSetup {
       requireNoErasedFiles(repository);
     }
     Optional<TargetMarker> existingMarker = repository.marker();
-    // An unreadable marker may be replaced only if the target has no second copy of it. A marker
-    // without a copy was written by release 0.3.0, whose markers contain nothing that must be kept.
+    // Fail if the marker and its second copy are both unreadable. If there is no second copy at
+    // all, the marker can be replaced: it was written by release 0.3.0, whose markers contain
+    // nothing that must be kept.
     if (existingMarker.isEmpty()
         && repository.integrity(Repository.secondCopyName(BackupTarget.MARKER))
             == Integrity.UNREADABLE) {
@@ -281,8 +292,8 @@ final class TargetSetup {
     records.change(changes);
   }
 
-  /// Fails if the target records the erasure of files that this store has. That can happen if the
-  /// store was restored from another target.
+  /// Fails if this store still has files that the target's erasure log lists as erased. That can
+  /// happen if the store was restored from another target.
   private void requireNoErasedFiles(Repository repository) {
     ErasedList unknownErasures =
         ErasureLog.find(repository)

@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
 /// Runs one attempt of a backup task on its own thread. It keeps renewing the task's catalog
 /// record, which shows other masters that the task is alive. The work stops if the record no longer
 /// belongs to this attempt. Thread-safe.
+///
+/// A failure is also recorded against the backup target, so that `health` shows it. The exceptions
+/// are a dry run, and a prune that drops only specific snapshots (a request with `forget`).
 final class TaskAttempt implements TaskProgress {
 
   private static final Logger LOG = LoggerFactory.getLogger(TaskAttempt.class);

@@ -22,9 +22,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /// The catalog records of a store's single running backup task and its most recent finished tasks.
-/// The running task's record acts as the lock on all backup targets. A task that creates a snapshot
-/// also pauses garbage collection, with a hold that is created and deleted together with that
-/// record. Thread-safe.
+/// The running task's record acts as the lock on all backup targets. Thread-safe.
+///
+/// A task that creates a snapshot also pauses garbage collection. It does so with a second record,
+/// the *hold*, which is created and deleted together with the running task's record.
 final class TaskRecords {
 
   private static final int MAX_FINISHED_TASKS = 10;
@@ -68,9 +69,12 @@ final class TaskRecords {
                     .formatted(Text.printable(id))));
   }
 
-  /// Returns a target's record after a full verification has found no problems. This clears a
-  /// failure from an earlier verification or prune. A failed backup run is cleared only by a
-  /// successful run, but its message is replaced, because its advice is out of date.
+  /// Returns the updated record for a target in which a full verification has just found no
+  /// problems.
+  ///
+  /// A recorded failure is cleared if it came from reading the backup, as in an earlier
+  /// verification or prune, unless the latest backup run failed too. A failed run is cleared only
+  /// by a successful run. Its message is replaced, though, because the advice in it is out of date.
   BackupRecords.StoredTarget afterCleanVerification(BackupRecords.StoredTarget target) {
     if (target.failure().isEmpty()) {
       return target;

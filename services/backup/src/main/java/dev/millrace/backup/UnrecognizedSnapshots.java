@@ -25,7 +25,12 @@ record UnrecognizedSnapshots(SnapshotWriter.Source store, TargetSecrets target) 
 
   /// Returns the ids of the held snapshots, oldest first.
   ///
-  /// @param marker the document that named the target's owner before the takeover
+  /// A snapshot that was already held stays held. Any other snapshot becomes held unless it is
+  /// known to be this store's. That is the case if this store already owned the target, if its
+  /// records list the snapshot as `expected`, or if `isFromThisStore` accepts the snapshot.
+  ///
+  /// @param marker the target's marker file, which gives its owner and its disk's name, as it was
+  ///   before the takeover
   List<String> find(Repository repository, Optional<TargetMarker> marker) {
     String address = repository.target().address();
     String name = marker.map(TargetMarker::diskName).orElse(TargetMarker.FIRST_DISK);
@@ -50,9 +55,10 @@ record UnrecognizedSnapshots(SnapshotWriter.Source store, TargetSecrets target) 
     boolean owned =
         registeredTargets.stream()
             .anyMatch(it -> marker.map(TargetMarker::owner).equals(Optional.of(it.owner())));
-    // Find the time of the latest snapshot that is known to belong to this store's history. That is
-    // a disk's last good snapshot, or the snapshot from which this store was restored: a restore
-    // clears the owner in the target's record, and stores that snapshot's time there.
+    // Find the time of the latest snapshot that is known to belong to this store's history. There
+    // are two sources. Each disk's record has the time of its last good snapshot. And a target's
+    // record without an owner has the time of the snapshot from which this store was restored,
+    // because a restore clears the owner and stores that time.
     long lastOwnSnapshotMillis =
         Stream.concat(
                 disks.stream().map(StoredDisk::lastGoodMillis),

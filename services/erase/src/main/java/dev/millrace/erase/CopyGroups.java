@@ -19,9 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Groups the existing versions that are complete copies of one another. Most copies share their
-/// data key. Copies whose bytes were rewritten, such as S3's multipart copies, are linked by their
-/// [SourceRecords] instead. Not thread-safe.
+/// Groups the existing file versions that are complete copies of one another. Most copies share
+/// their source's stored data and its encryption key, which identifies them. Copies whose bytes
+/// were rewritten, such as S3's multipart copies, are linked by their [SourceRecords] instead. Not
+/// thread-safe.
 final class CopyGroups {
   /// An existing version, with the time at which it was stored.
   record Copy(KeyScope name, VersionId id, long millis) {}
@@ -31,13 +32,15 @@ final class CopyGroups {
   private final Map<Object, List<Copy>> groups = new HashMap<>();
   private final Map<VersionId, Optional<VersionId>> sources = new HashMap<>();
 
-  /// A union-find forest over version ids, [StoredDataId] and [ErasureHashes#storage] values.
+  /// A union-find forest whose trees are the groups. Its members are version ids, and the two
+  /// identifiers of a version's stored data: [StoredDataId] and [ErasureHashes#storage].
   private final Map<Object, Object> parents = new HashMap<>();
 
-  /// Scans all versions once to find the copies of the versions that have these contents.
+  /// Finds the groups of all versions whose content is in `wanted`. It scans all versions once.
   CopyGroups(Catalog catalog, MasterKeys keys, Set<ContentTag> wanted) {
     this.catalog = catalog;
-    // A rewritten copy can have a different ETag than its source.
+    // A rewritten copy can have a different ETag than its source, so first extend the wanted
+    // contents with those of all such copies and their sources.
     Set<ContentTag> contents = new HashSet<>(wanted);
     int known;
     do {
@@ -52,6 +55,8 @@ final class CopyGroups {
     found.forEach(it -> groups.computeIfAbsent(root(it.id), _ -> new ArrayList<>()).add(it));
   }
 
+  /// Joins a rewritten copy to its source, if it is a complete copy and either has one of
+  /// `contents`. In a source record, the first entry is the copy and the others are its sources.
   private void addRewritten(List<Source> row, Set<ContentTag> contents) {
     Source copy = row.getFirst();
     Source source = row.getLast();

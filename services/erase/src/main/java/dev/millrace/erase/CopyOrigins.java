@@ -16,19 +16,23 @@ import java.util.Set;
 
 /// Maps copies back to the job results that they were made from, so that an erasure can trace a
 /// copy through the job's inputs. This is needed because a copy whose data was rewritten doesn't
-/// record the producing job itself. This class follows chains of complete copies of any length, and
-/// stores nothing for copies of uploads. Not thread-safe.
+/// record the job that produced its original (the *producer*).
+///
+/// The catalog's `SourceRecords` list each such copy, followed by its sources. This class follows
+/// these records through chains of complete copies of any length, by repeating its scan until it
+/// finds nothing new. It stores nothing for copies of uploaded files. Not thread-safe.
 final class CopyOrigins {
   private final Map<VersionId, Source> resultByCopy = new HashMap<>();
   private final Map<StoredDataId, Source> resultByStoredBytes = new HashMap<>();
   private final Set<VersionId> copiedResultIds = new HashSet<>();
 
-  /// The copied results that still exist. They are preferred to what a copy record says about them,
-  /// because older copy records lack `Source.mark`, which identifies the job input that a result
-  /// was made from.
+  /// The job results that have been copied and still exist. An entry here is preferred to the
+  /// description of the same result in a copy's record. Older records lack `Source.mark`, which
+  /// identifies the job input that a result was made from.
   private final Map<VersionId, Source> existingResults = new HashMap<>();
 
-  /// The contents of the copies that may come from a result, or from parts of files.
+  /// The contents of the copies that may have been made from a job result, or that were assembled
+  /// from parts of files.
   private final Set<ContentTag> possiblyDerivedContents = new HashSet<>();
 
   CopyOrigins(Catalog catalog) {
@@ -98,8 +102,8 @@ final class CopyOrigins {
     return existingResults.containsKey(result.version());
   }
 
-  /// Returns whether an apparent upload with this content may really be a copy whose chain has a
-  /// missing link.
+  /// Returns whether a version with this content may be a copy of a job result or of parts of
+  /// files. Such a version looks like an upload if a record in its chain of copies is missing.
   boolean mayBeDerived(ContentTag content) {
     return possiblyDerivedContents.contains(content);
   }

@@ -13,6 +13,9 @@ import java.util.Optional;
 /// sharing the original's chunks. [SourceRecords] lists the sources of each such copy. If a source
 /// is related to the files being erased, this class adds the copy to the [TraceResults], with a
 /// [Derivation] that says how closely and why.
+///
+/// An `OWN` item derives only from the erased files, a `MIXED` item also derives from other files,
+/// and a `POSSIBLE` item may derive from them without proof.
 record CopyTrace(TraceResults results, DerivationClassifier classifier) {
   void run(Catalog catalog) {
     CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_COPY, "")
@@ -26,8 +29,9 @@ record CopyTrace(TraceResults results, DerivationClassifier classifier) {
     List<Source> sources = copyAndSources.subList(1, copyAndSources.size());
     Source first = sources.getFirst();
     if (first.isLocal()) {
-      // The sources are local files, so the copy is the archive of a folder sent with `--ship`. Its
-      // other files may contain other people's data, so it is at best MIXED.
+      // The sources are files from outside the store, so the copy is the archive of a folder sent
+      // with `--ship`. The folder's other files may contain other people's data, so the archive
+      // counts as MIXED or more distant.
       sources.stream()
           .flatMap(file -> classifier.classifyLocalFile(file).stream())
           .reduce(Derivation::closer)
@@ -52,9 +56,10 @@ record CopyTrace(TraceResults results, DerivationClassifier classifier) {
         results.recordContent(copy, derivation);
       }
     });
-    // Clients move a large file by copying it whole and deleting the source, so if the copy must be
-    // erased, so must its source. The exception is a source that is a job result, which is
-    // classified by its inputs: a copy that is only POSSIBLE doesn't implicate it.
+    // Clients move a large file by copying it whole and deleting the source, so the source of a
+    // complete copy is treated as being as closely related as the copy. The exception is a source
+    // that is a job result, because a result is classified by its job's inputs. It is only affected
+    // if the copy is OWN or MIXED.
     if (isCompleteCopy(copy, first) && !results.isSpared(copy.version())) {
       boolean sourceIsUpload = classifier.origins().originalResult(first).isEmpty();
       Derivation.closest(
@@ -72,12 +77,12 @@ record CopyTrace(TraceResults results, DerivationClassifier classifier) {
         && source.takenBytes() == copy.takenBytes();
   }
 
-  /// Classifies a copy of the given size by its sources.
+  /// Classifies a copy of the given size by combining the derivations of its sources.
   Optional<Derivation> ofCopy(long sizeBytes, List<Source> sources) {
     List<Optional<Derivation>> derivations =
         new ArrayList<>(sources.stream().map(this::ofSource).toList());
     if (sources.stream().mapToLong(Source::takenBytes).sum() < sizeBytes) {
-      derivations.add(Optional.empty()); // The other bytes were uploaded.
+      derivations.add(Optional.empty()); // The other bytes came from an upload.
     }
     return Derivation.ofAll(derivations)
         .map(derivation -> derivation.withReason("a copy of bytes of " + derivation.reason()));

@@ -13,7 +13,14 @@ import java.util.function.Supplier;
 /// and why.
 ///
 /// Version ids, shared chunks and job inputs count as proof. Equal content is only grounds for
-/// suspicion, because many patients can have the same form or result. See `docs/design/access.md`.
+/// suspicion, because many patients can have the same form or result. A suspected version is either
+/// `POSSIBLE`, which the user can choose to destroy, or `UNTRACED`, which is only reported. See
+/// `docs/design/access.md`.
+///
+/// A *traced* version is one that the search has already found. A *spared* version is excluded from
+/// the erasure, and a *gone* version is one that records mention but that may no longer exist. A
+/// version's *producer* is the job that wrote it, and its *mark* identifies the job input that it
+/// was made from.
 record DerivationClassifier(
     TraceResults results, CopyOrigins origins, IdenticalContentFinder identicalContent) {
   /// The minimum size at which a job result with equal content is suspicious. Shorter results, such
@@ -47,8 +54,9 @@ record DerivationClassifier(
         && (bucket.equals(BucketName.INPUTS) || bucket.equals(BucketName.PROGRAMS));
   }
 
-  /// Returns the derivation of a local file, with the name of the equal version as the reason.
-  /// Equal content is sufficient here, because the original is outside the store.
+  /// Returns the derivation of a file from outside the store, by finding a traced version with
+  /// equal content. The reason is that version's name. Equal content is sufficient here, because
+  /// nothing else is known about such a file.
   Optional<Derivation> classifyLocalFile(Source file) {
     return classifyLocalFile(identicalContent.findMatch(file.content()));
   }
@@ -91,12 +99,18 @@ record DerivationClassifier(
             it.noCloserThan(derived ? DerivationDistance.UNTRACED : DerivationDistance.POSSIBLE));
   }
 
-  /// Returns the grounds for suspecting a job result, which is normally classified by its own
-  /// inputs. The result is POSSIBLE if it matches a traced output of the same job for the same
-  /// input. It is UNTRACED (reported but not destroyed) if it is unknown which of the job's outputs
-  /// it is, or if a traced upload may have been a downloaded copy of it.
+  /// Returns the grounds for suspecting a job result, or a copy of one. A result is normally
+  /// classified by its job's inputs, so equal content matters only in the following cases.
+  ///
+  /// The result is POSSIBLE if it matches a traced output that the same job produced for the same
+  /// input.
+  ///
+  /// It is UNTRACED in two cases. In the first, the result has no mark, so it is unknown which of
+  /// the job's outputs it is. In the second, a traced upload has the same content, and may
+  /// therefore be a copy of the result that someone downloaded and stored again.
   ///
   /// @param withSameContent a traced version with the same content, if there is one
+  /// @param exists whether the result still exists
   private Optional<Derivation> suspectedResult(
       Source result, Optional<TracedVersion> withSameContent, boolean exists) {
     JobId job = result.producer().orElseThrow();
@@ -133,6 +147,9 @@ record DerivationClassifier(
         unconfirmed.map(it -> it.noCloserThan(DerivationDistance.UNTRACED)));
   }
 
+  /// Returns whether a version is long enough for equal content to be suspicious. An upload only
+  /// has to be non-empty. A job result, or a possible copy of one, needs
+  /// `DISTINCTIVE_RESULT_BYTES`.
   private boolean isDistinctive(TracedVersion version) {
     return version.content().sizeBytes()
         >= (version.producer().isPresent() || origins.mayBeDerived(version.content())

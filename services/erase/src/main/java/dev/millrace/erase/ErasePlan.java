@@ -21,9 +21,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What an erasure will destroy and what it will leave. A [ErasureTrace] first finds everything
+/// What an erasure will destroy and what it will leave. An [ErasureTrace] first finds everything
 /// related to the files being erased, and groups it by how closely it is related. The plan selects
-/// the groups that the user asked for.
+/// the groups that the user asked for. A version's `lead()` gives its group and the reason for it.
 ///
 /// @param versions the versions to destroy
 /// @param locked the versions that would be destroyed if they had no object lock
@@ -31,8 +31,10 @@ import java.util.stream.Stream;
 ///   or their group wasn't requested
 /// @param jobs the jobs to stop and redact. Their records are deleted if none of their results
 ///   remain
-/// @param currentOutsideTarget the current versions of users' files outside the files and folders
-///   that the user named
+/// @param analyses the analyses whose records are deleted
+/// @param links the share links to revoke
+/// @param currentOutsideTarget the related versions that are the current versions of users' files,
+///   and lie outside the files and folders that the user named
 record ErasePlan(
     List<TracedVersion> versions,
     List<TracedVersion> locked,
@@ -42,6 +44,10 @@ record ErasePlan(
     List<FileLink> links,
     Set<VersionId> currentOutsideTarget) {
   /// Builds the plan from the findings of a trace.
+  ///
+  /// An analysis is included if its result is among the files that the user asked to erase, or if
+  /// its job is related closely enough. If the trace didn't find its job, it is included if the
+  /// user asked to erase its main input file.
   ///
   /// @param targets the files and folders whose share links are revoked, whichever version they
   ///   point to
@@ -94,9 +100,11 @@ record ErasePlan(
             .collect(Collectors.toSet()));
   }
 
-  /// Returns whether a file or folder is one that the user asked to erase. A matching name isn't
-  /// enough: in a restored catalog, the name may belong to an unrelated file that was later moved
-  /// away.
+  /// Returns whether a file or folder, as it was at the time `millis`, is one that the user asked
+  /// to erase. A matching name isn't enough: in a restored catalog, the name may belong to an
+  /// unrelated file that was later moved away. The first current file under that name is therefore
+  /// checked too. It must be a requested version, unless it was stored too late for the erasure to
+  /// cover it.
   private static boolean isRequested(
       Catalog catalog, ErasureScope erasureScope, KeyScope scope, long millis) {
     var versions = new UncheckedVersionLookup(catalog);
@@ -110,9 +118,9 @@ record ErasePlan(
                     || !erasureScope.coversAt(scope, file.storedMillis()));
   }
 
-  /// Returns when an analysis started, which is normally the timestamp in its job id. After the
-  /// clock has been ahead, new ids keep future timestamps, and the time when the result was stored
-  /// is used instead.
+  /// Returns when an analysis started, which is normally the timestamp in its job id. If the clock
+  /// was once set too far ahead, later ids still have timestamps in the future. In that case, this
+  /// returns the time when the result was stored.
   private static long startMillis(Catalog catalog, FileAnalysis analysis, long nowMillis) {
     long millis = IdSource.millis(analysis.job().value());
     return millis <= nowMillis

@@ -72,9 +72,12 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
     }
   }
 
-  /// Returns whether destroying the current version would expose an older version, which must then
-  /// be hidden by a delete marker. Returns false if the marker would replace the `null` version, as
-  /// it does in some buckets, and that version must stay.
+  /// Returns whether a delete marker must be added before the current version is destroyed, because
+  /// an older version would otherwise become visible.
+  ///
+  /// In some buckets, a new delete marker replaces the key's `null` version (S3's id for a version
+  /// stored without versioning). If that version must stay, no marker can be added, and this
+  /// returns false.
   ///
   /// @param staying the key's versions that aren't being destroyed, newest first
   private boolean wouldExposeOlderVersion(BucketName bucket, List<Listed> staying) {
@@ -103,9 +106,9 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
     }
   }
 
-  /// Deletes the job records that nothing refers to. The record of a job whose results were copied
-  /// is kept, unless the job read only erased files. It starts with the newest, because jobs refer
-  /// to earlier jobs.
+  /// Deletes the records of those jobs that nothing refers to. The record of a job whose results
+  /// were copied is kept, unless the job read only erased files. The newest job is deleted first,
+  /// because jobs refer to earlier jobs.
   void deleteUnusedJobRecords(List<TracedJob> jobs) {
     Set<JobId> copied = SourceRecords.copiedJobs(catalog::query);
     for (JobId id :

@@ -74,7 +74,9 @@ final class Eraser {
     this.keyPrefix = ErasureHashes.name(order.target()) + "/";
   }
 
-  /// Finds what remains to be erased, without changing anything.
+  /// Finds what remains to be erased, without changing anything. The search starts from the files
+  /// in the target, the parts of its unfinished uploads, and the versions that earlier rounds have
+  /// saved, which may already have been destroyed.
   Round search() {
     List<TracedVersion> earlier =
         records.stream(TracedVersion.KIND, keyPrefix).map(Row::value).toList();
@@ -170,12 +172,14 @@ final class Eraser {
 
   private void recordBeforeDestroying(Round round) {
     storeTracedVersions(round);
-    // Compare with the stored list first, because a former name may already be listed there with a
-    // later cutoff time.
+    // Add only the entries that the stored list lacks, because a former name may already be listed
+    // there with a later cutoff time.
     ErasureMarks.of(parts, round).notIn(ErasedList.read(parts.catalog())).addTo(parts.catalog());
     parts.listFile().update();
   }
 
+  /// Saves the versions that a round found. Versions of ambiguous origin are saved only if the
+  /// store's data format is at least that of release 0.5.
   private void storeTracedVersions(Round round) {
     List<TracedVersion> found = round.trace().results().existing();
     boolean storesUntraced =
@@ -187,6 +191,8 @@ final class Eraser {
             .map(it -> TracedVersion.KIND.put(keyPrefix + it.id(), it)));
   }
 
+  /// Cleans up after the last round. It removes the erased names from other records, deletes the
+  /// saved records of versions that no longer exist, and finally deletes the order.
   private void end(String id, Round last) {
     storeTracedVersions(last);
     new FolderDeletions(parts.catalog()).forget(order.target());

@@ -33,8 +33,10 @@ final class ErasureMarks {
     marks.put(mark, order.storedUntilMillis());
   }
 
-  /// Marks names and versions. In an earlier state of the catalog, the erased files have their
-  /// former names, and other files may have the target's names.
+  /// Marks the erased names and versions, and exempts the versions that must survive. A backup
+  /// holds an earlier state of the catalog. There, the erased files may still have their former
+  /// names, so those names are marked too. Unrelated (*foreign*) files may have the target's names
+  /// there, so their versions are exempted.
   private void markNames(FormerNames former, TraceResults results) {
     former.formerNames().forEach((name, millis) -> marks.put(ErasureHashes.name(name), millis));
     mark(ErasureHashes.name(order.target()));

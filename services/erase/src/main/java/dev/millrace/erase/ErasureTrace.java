@@ -69,8 +69,8 @@ final class ErasureTrace {
             .toList();
     var renames = new RenameTrace(catalog, keys, scope, results);
     do {
-      // Repeat the version scan until it finds nothing new. The other rules assume that a source
-      // version that the scan didn't find no longer exists.
+      // Repeat the version scan until it finds nothing new. The steps after it assume that any
+      // related version that the scan hasn't found no longer exists.
       do {
         var _ = results.getAndResetChanged();
         identicalContent.refresh();

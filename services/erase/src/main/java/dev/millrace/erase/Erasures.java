@@ -148,6 +148,8 @@ public final class Erasures implements AutoCloseable {
     return ticket;
   }
 
+  /// Runs one erasure, or only its search for a dry run. The result lists what was or would be
+  /// destroyed, the related items that were kept, and the places where data may remain.
   private Erasure erase(String id, Caller caller, Erase request) {
     KeyScope target = request.target();
     requireNoMove(target);
@@ -241,7 +243,8 @@ public final class Erasures implements AutoCloseable {
   }
 
   /// Returns whether an order should still be applied to backups although the store has nothing
-  /// left to erase.
+  /// left to erase. That is always so for an order up to `POSSIBLE` (`--all`). An order up to
+  /// `MIXED` applies only if an earlier erasure already covers its target.
   private boolean reachesBackups(EraseOrder order) {
     return switch (order.upTo()) {
       case OWN -> false;

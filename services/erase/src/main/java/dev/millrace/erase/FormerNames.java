@@ -19,12 +19,16 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Works out which versions belong to the target of an erasure when files have been moved. A path
-/// alone can't decide this, because several files may have used it in turn. This class follows
-/// version IDs through the catalog's [MoveRecord] records, so it works even if the versions no
-/// longer exist. Not thread-safe.
+/// Works out which versions belong to the target of an erasure (the file or folder to erase) when
+/// files have been moved. A path alone can't decide this, because several files may have used it in
+/// turn. This class follows version IDs through the catalog's [MoveRecord] records, so it works
+/// even if the versions no longer exist. Not thread-safe.
 ///
-/// For example, `ann/` is erased after these moves, each of which took a file's whole history:
+/// There are two kinds of move. A *whole* move (`MoveRecord.whole()`) takes all of a file's
+/// versions to the new name. The other kind, which `mv` uses, copies only the current version and
+/// leaves the history at the old name. Its `MoveRecord.copy()` is the id of the new version.
+///
+/// For example, `ann/` is erased after these whole moves:
 ///
 /// ```
 /// v1  inbox/scan → ann/scan
@@ -66,6 +70,11 @@ final class FormerNames {
   /// The destinations of moves from outside the target that happened after the cutoff time.
   private final Set<KeyScope> lateNames = new HashSet<>();
 
+  /// Classifies the versions in three steps. It first replays the moves into and out of the target,
+  /// to find the foreign versions. It then follows the remaining versions back through earlier
+  /// moves, to find their former names. Finally, every other version that was moved under one of
+  /// those former names is marked as foreign.
+  ///
   /// @param inside tests whether a name is in the target and not excluded
   /// @param untilMillis the cutoff time. Anything moved into the target later doesn't belong to it
   FormerNames(Catalog catalog, KeyScope target, Predicate<KeyScope> inside, long untilMillis) {
@@ -115,6 +124,9 @@ final class FormerNames {
     return move.copy().map(List::of).orElse(move.versions());
   }
 
+  /// Follows versions backward from the move that brought them to the target, through all earlier
+  /// moves. As long as every move on the way was whole, it records the versions as belonging to the
+  /// target, and the old name as a former name.
   private void followBack(Hop last) {
     Deque<Hop> open = new ArrayDeque<>(List.of(last));
     while (!open.isEmpty()) {

@@ -19,9 +19,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Helps an erasure to find a traced version (one already known to be related to the erased files)
-/// that has the same content as another version. ETags decide most cases. The data is read only if
-/// the sizes are equal and one ETag is opaque, which means that it isn't an MD5. The start and the
-/// end are compared first, and then everything. Not thread-safe.
+/// that has the same content as another version. Not thread-safe.
+///
+/// ETags decide most cases. The data is read only if the sizes are equal and an ETag can't be
+/// relied on. That is the case if the ETag is *opaque*, which means that it isn't an MD5, or if the
+/// version is encrypted with a customer-provided key. The start and the end of the files are
+/// compared first, and the whole contents only if those match.
 final class IdenticalContentFinder {
   private static final int MAX_DIGESTS = 100_000;
   private static final int MAX_UNREADABLE = 100;

@@ -33,8 +33,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One step of an erasure's search (`ErasureTrace`). It makes one pass over all jobs, and adds to
-/// the findings every job that read a version related to the files being erased. A `Derivation`
-/// says how closely something is related to those files, and why.
+/// the findings every job that read a version related to the files being erased.
+///
+/// A `Derivation` says how closely something is related to those files, and why. An `OWN` item
+/// derives only from the erased files, a `MIXED` item also derives from other files, and a
+/// `POSSIBLE` item may derive from them without proof.
 ///
 /// @param scope the files that were asked to be erased
 /// @param results everything that the search has found so far
@@ -70,7 +73,8 @@ record JobTrace(
     /// before data format 9 has no records for inputs that were already deleted at the upgrade.
     private final Map<VersionId, Source> sources = new HashMap<>();
 
-    /// The table of a `--rows` job, which is traced in place of the individual inputs.
+    /// The parameter table of a `--rows` job, whose rows became the job's inputs. The table is
+    /// traced in place of those inputs.
     private Optional<ObjectRef> table = Optional.empty();
 
     /// @param erasedBaseNames the base names of the files being erased
@@ -102,6 +106,8 @@ record JobTrace(
               .or(() -> table.flatMap(_ -> traceInputs()));
     }
 
+    /// Combines the derivations of the job's inputs and of the other files that it read, such as
+    /// `--with` files. Returns empty if none of them is related to the erased files.
     private Optional<TracedJob> traceInputs() {
       JobSpec spec = job.spec();
       List<Optional<Derivation>> inputs =
@@ -161,7 +167,10 @@ record JobTrace(
       return outputs;
     }
 
-    /// Returns the derivation of one input, with the input's name as the reason.
+    /// Returns the derivation of one input, with the input's name as the reason. It is the closest
+    /// of four findings: whether the input's name is being erased, whether the version has already
+    /// been traced, what the records prove about its origin, and, if it no longer exists, whether
+    /// its content or name is suspicious.
     private Optional<Derivation> derivation(ObjectRef input) {
       VersionId id = input.version().orElse(VersionId.NULL);
       KeyScope name = KeyScope.of(input.bucket(), input.key());
@@ -193,10 +202,12 @@ record JobTrace(
           .map(derivation -> derivation.withReason(name.toString()));
     }
 
-    /// Returns whether an input whose name is being erased no longer exists, and may have been
-    /// renamed to another file. The only evidence of an S3 rename in an unversioned bucket is that
-    /// the other file has the same content. This also registers the content, so that the next
-    /// version scan looks for it.
+    /// Returns whether an input that had one of the erased names may since have been renamed to
+    /// another file. It is only considered if its version no longer exists. After an S3 rename in
+    /// an unversioned bucket, the only evidence is that another file has the same content.
+    ///
+    /// This method therefore also registers the content, so that the next version scan looks for
+    /// it. Until that scan has run, a rename is assumed to be possible.
     private boolean mayBeRenamed(Source source, KeyScope name) {
       if (results.recordContent(
           source, ErasureScope.REQUESTED.withReason("a former version of " + name))) {
@@ -219,7 +230,8 @@ record JobTrace(
       return suspected.isPresent() && isGone(input) ? suspected : Optional.empty();
     }
 
-    /// Traces an expired local input by its name, because release 0.2 recorded only its path.
+    /// Traces an input that `millrace run` uploaded from a local file, and that has since expired.
+    /// Release 0.2 recorded only the path of such an input, so it is matched by its base name.
     private Optional<Derivation> byName(ObjectRef input) {
       return input.bucket().equals(BucketName.INPUTS)
               && erasedBaseNames.contains(KeyPaths.name(input.key().value()))

@@ -34,9 +34,10 @@ record NamedFiles(EraseOrder order, FormerNames former, RenamedFileHistory fileH
         : Optional.empty();
   }
 
-  /// Classifies a version that had the given name at the given time. A version that was deleted
-  /// before a move appears in no move record, and may belong to any earlier file with that name, so
-  /// it is only a possible match.
+  /// Classifies a version that had the given name at the given time. If the file with that name has
+  /// since been moved into or out of the target, and no move record lists this version, the version
+  /// is only a `POSSIBLE` match. It was deleted before the move, so it may belong to any earlier
+  /// file with that name.
   @Override
   public Optional<DerivationDistance> distanceOfEarlierVersion(
       VersionId id, KeyScope name, long millis) {

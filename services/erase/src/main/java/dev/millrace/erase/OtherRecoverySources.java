@@ -22,15 +22,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds places from which erased data could be recovered, although they aren't versions derived
-/// from the files that were asked to be erased (the named files). They are only reported to the
-/// user.
+/// Finds other places from which erased data could be recovered. The *named files* are those that
+/// the user asked to erase. An erasure destroys them and the stored versions that derive from them.
+/// The places found here are neither, so they are only reported to the user.
 ///
 /// @param round the result of the erasure's search
 record OtherRecoverySources(Catalog catalog, Eraser.Round round) {
-  /// Returns the inputs that are the sole source of a named file, from which a rule could
-  /// regenerate it. They are never destroyed, because erasing a folder of results would otherwise
-  /// destroy all the recordings too.
+  /// If a named file is a job result, returns the inputs from which a rule could regenerate it.
+  /// Only inputs that are the sole source of that result are included. They are never destroyed,
+  /// because erasing a folder of results would otherwise destroy all the recordings too.
   Stream<Item> inputs() {
     TraceResults results = round.trace().results();
     return results.existing().stream()
@@ -78,8 +78,9 @@ record OtherRecoverySources(Catalog catalog, Eraser.Round round) {
         .flatMap(output -> byOutput.getOrDefault(output, List.of()).stream());
   }
 
-  /// Returns the mixed results, made from both erased and other files, that are no longer in the
-  /// store but may still be in a backup.
+  /// Returns the *mixed* results, which were made from both erased and other files, that are no
+  /// longer in the store but may still be in a backup. Results are left out if the erasure's `upTo`
+  /// setting already includes their group.
   Stream<Item> mixedResultsInBackups() {
     Set<JobId> jobsWithStoredResults =
         round.trace().results().existing().stream()

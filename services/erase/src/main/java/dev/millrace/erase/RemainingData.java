@@ -15,9 +15,9 @@ final class RemainingData {
   /// and removed once a day.
   private static final Duration CATALOG_SNAPSHOT_LIFETIME = Duration.ofDays(10);
 
-  /// How long unreferenced chunks normally remain on disk. This is longer than the time for which a
-  /// download in parts keeps a version from being collected, plus the garbage collector's grace
-  /// period.
+  /// How long unreferenced chunks normally remain on disk. This exceeds the sum of two delays: the
+  /// time for which a download in parts protects a version from garbage collection, and the garbage
+  /// collector's grace period.
   private static final Duration CHUNK_LIFETIME = Duration.ofMinutes(15);
 
   /// How long copies may remain on workers: two cleanup periods, plus one for cancelled commands to

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /// Finds the rest of an erased file's history when a rename moved only its current version. Such a
 /// rename leaves earlier versions under the old name, and later ones are stored under the new name.
-/// The catalog records renames by `mv` and the mount; renames by S3 clients and by release 0.3 have
+/// The catalog records renames by `mv` and the mount. Renames by S3 clients and by release 0.3 have
 /// to be inferred. Not thread-safe.
 ///
 /// For example, `draft` has versions v1 and v2. An S3 client copies v2 to `final` and deletes
@@ -27,6 +27,11 @@ import java.util.stream.Stream;
 /// was deleted within a minute of the copy. So v1 belongs to the erased file too. If a copy of v1
 /// is the current version of another file, however, v1 is only listed as a possible match. The
 /// search stops at a delete marker, beyond which the name belonged to a different file.
+///
+/// Each version that is found gets a `Derivation` (a traced version's `lead()`), which says how
+/// closely it is related to the erased files. `OWN` means that the version certainly belongs to
+/// them, and `POSSIBLE` marks a possible match. A *spared* version is one that the erasure must
+/// leave alone.
 final class RenameTrace {
   /// A copy is a rename when its source is deleted within this time.
   private static final long RENAME_MILLIS = 60_000;
@@ -37,7 +42,7 @@ final class RenameTrace {
   private final ErasureScope scope;
   private final TraceResults results;
 
-  /// The versions that the named files had under other names.
+  /// The versions that the files being erased had under other names.
   private final Set<VersionId> renamed = new HashSet<>();
 
   /// The earlier versions that have been found under former names.
@@ -81,9 +86,11 @@ final class RenameTrace {
   }
 
   /// Follows a rename that the catalog recorded, from the copy under the new name back to its
-  /// source version. The source is related to the erased files in the same way as the copy. If the
-  /// copy no longer exists, the source is only a possible match until `confirmEarlier` confirms it,
-  /// because it may have become another file.
+  /// source version under the old name.
+  ///
+  /// If the copy has been traced, the source gets the same derivation. If the copy no longer
+  /// exists, the source is only a possible match, because it may have become another file.
+  /// `confirmEarlier` decides that later.
   private void follow(MoveRecord move, Map<VersionId, TracedVersion> existing) {
     VersionId copy = move.copy().orElseThrow();
     VersionId source = move.versions().getFirst();
@@ -106,9 +113,11 @@ final class RenameTrace {
     }
   }
 
-  /// Adds the versions that precede the source of a rename, as possible matches. They become
-  /// candidates for `confirmEarlier` only if the renamed file is certain to be one of the erased
-  /// files (`OWN`).
+  /// Adds the versions that precede the source of a rename, as possible matches. If the renamed
+  /// file is certain to be one of the erased files (`OWN`), they also become candidates for
+  /// `confirmEarlier`.
+  ///
+  /// @param nextName the name to which the source was renamed
   private void followBack(TracedVersion source, Derivation derivation, KeyScope nextName) {
     List<VersionId> ids =
         addPossibleMatches(
@@ -120,9 +129,10 @@ final class RenameTrace {
     }
   }
 
-  /// Confirms that earlier versions belong to the erased file. Several files can use one name in
-  /// turn, so an earlier version that is current somewhere else was a different file, and remains
-  /// only a possible match.
+  /// Upgrades earlier versions from possible matches to versions of the erased file, where that is
+  /// safe. Several files can use one name in turn. If a copy of an earlier version is the current
+  /// version of some other file, the earlier version belonged to that file, and remains only a
+  /// possible match.
   private void confirmEarlier() {
     List<TracedVersion> undecided =
         results.existing().stream()

@@ -19,14 +19,19 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Finds deleted versions in an erasure's target that are really the history of a live file
-/// elsewhere. `mv`, S3 clients and release 0.3 rename a file by copying and deleting it, which
-/// leaves its old versions under a name that another file can then take. Not thread-safe.
+/// Finds deleted versions that an erasure would destroy because of their name, but that are really
+/// the history of a live file elsewhere. The erasure's *target* is the set of files and folders
+/// that the user asked to erase. Not thread-safe.
+///
+/// `mv`, S3 clients and release 0.3 rename a file by copying and deleting it. The file's old
+/// versions stay under the old name, which another file can then take. Erasing that other file must
+/// not destroy them.
 ///
 /// For example, `a` is renamed to `b`, and later `b` is renamed to `c`. Normally the first rename
 /// is recognised by the version that is left at `b`, which was stored just before `a` was deleted.
-/// But that version is gone if `b` is in an unversioned bucket, or if the trash was emptied. All
-/// that is known then is that `c` is a copy of `a` and was stored after `a` was deleted. Such a
+///
+/// That version is gone, however, if `b` is in an unversioned bucket, or if the trash was emptied.
+/// All that is known then is that `c` is a copy of `a` and was stored after `a` was deleted. Such a
 /// copy counts as the renamed file, unless the catalog's records show that it comes from an
 /// ordinary copy.
 final class RenamedFileHistory {
@@ -53,12 +58,13 @@ final class RenamedFileHistory {
   private final Map<VersionId, Destination> destinations = new HashMap<>();
   private final Map<Copy, Boolean> liveness = new HashMap<>();
 
-  /// Scans all versions once, if the target contains a deleted version.
+  /// Finds the renamed files. If the target contains a deleted version, this takes one scan of all
+  /// versions in the store.
   ///
   /// @param scopes the files and folders that make up the target
   /// @param excepted tests whether a name is excluded from the erasure
-  /// @param earlierFindings the results of earlier searches. A version that they reported only as a
-  ///   possible match is never destroyed later, even if its live file is deleted during the erasure
+  /// @param earlierFindings the results of earlier searches. If they reported a version only as a
+  ///   possible match, it stays one, even if its live file is deleted during the erasure
   RenamedFileHistory(
       Catalog catalog,
       MasterKeys keys,
@@ -134,8 +140,8 @@ final class RenamedFileHistory {
         .findFirst();
   }
 
-  /// Returns the name of a live copy that may be the end of a chain of renames whose first link no
-  /// longer exists.
+  /// Handles a chain of renames whose first copy no longer exists, as in the example in the class
+  /// comment. Returns the name of a live copy that may be the end of such a chain.
   private Optional<Destination> afterLostRename(Deletion deletion, CopyGroups groups) {
     return groups.of(deletion.versions.getFirst().version()).stream()
         .filter(copy -> isOutside(copy) && !isOrdinaryCopy(copy, deletion, groups) && isLive(copy))
@@ -143,9 +149,12 @@ final class RenamedFileHistory {
         .findFirst();
   }
 
-  /// Returns whether a copy provably doesn't come from a rename of the deleted file. That is the
-  /// case if the copy or one of its recorded sources is too old for that, or was made from the
-  /// deleted version afterwards, as by `backup get`.
+  /// Returns whether a copy provably doesn't come from a rename of the deleted file. This method
+  /// follows the copy's recorded sources backwards, and accepts either of two proofs:
+  ///
+  /// - A copy in the chain was stored too long before the deletion to be part of a rename.
+  /// - A copy in the chain was made from the deleted version after the deletion, as `backup get`
+  ///   does.
   private static boolean isOrdinaryCopy(Copy last, Deletion deletion, CopyGroups groups) {
     Listed deleted = deletion.versions.getFirst();
     Set<Copy> seen = new HashSet<>(); // Clients can record sources, so there may be a cycle.

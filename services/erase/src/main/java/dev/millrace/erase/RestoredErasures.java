@@ -26,13 +26,22 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reapplies erasures to a restored catalog before anyone can read it. The restored state can
-/// contain copies and results that had expired by the time of the erasure, so it is traced again.
-/// See decision 91.
+/// Reapplies erasures to a restored catalog before anyone can read it. See decision 91.
+///
+/// The erasures come from the `ErasedList`, whose entries are called *marks*. A mark is a hash that
+/// identifies something erased, such as a name or a version, together with the time of the erasure.
+/// Destroying the marked versions is not enough: the restored catalog can contain copies and
+/// results that had already expired at the time of the erasure. So the search for derived data is
+/// run again.
 public final class RestoredErasures {
-  /// @param chosen the part of the list to apply. Exclusions are taken from the whole list
-  /// @param renamedAway the versions that belong to a live file under a name that wasn't erased. An
-  ///   erasure keeps these, but can't have marked them if they had left the trash by then
+  /// Defines which versions of the restored catalog count as erased.
+  ///
+  /// @param list the complete list, from which exclusions are always taken
+  /// @param chosen the part of the list to apply
+  /// @param upTo the most distant group of related items to destroy
+  /// @param renamedAway tests whether a version belongs to a live file whose current name wasn't
+  ///   erased. An erasure keeps such versions. But if they had already left the trash, it couldn't
+  ///   record that they are exempt
   private record Erased(
       ErasedList list,
       ErasedList chosen,
@@ -88,7 +97,8 @@ public final class RestoredErasures {
       Catalog restored, ErasedList list, MasterKeys keys, IdSource ids, Clock clock) {
     ErasedList alreadyApplied = ErasedList.read(restored);
     // A catalog that was saved in the middle of an erasure already lists that erasure's files as
-    // erased, but still holds some of them. So those entries are applied again.
+    // erased, but still holds some of them. So the marks from the start of the oldest unfinished
+    // erasure onward are applied again.
     long begunMillis =
         new Records(restored)
             .stream(EraseOrder.KIND, "")
@@ -117,8 +127,9 @@ public final class RestoredErasures {
         .toList();
   }
 
-  /// Returns a plan for the erasures that included mixed results, followed by a plan for all
-  /// erasures.
+  /// Returns up to two plans. The first is for the erasures that also destroyed mixed results,
+  /// which derive from other files too. The second is for all erasures, and destroys only what
+  /// derives from erased files alone (`OWN`).
   private static Stream<Supplier<ErasePlan>> plans(
       Catalog catalog, ErasedList list, MasterKeys keys, Clock clock) {
     return Stream.of(Group.MIXED, Group.OWN)
@@ -131,7 +142,9 @@ public final class RestoredErasures {
   }
 
   private static Erased subject(Catalog catalog, ErasedList list, Group upTo, MasterKeys keys) {
-    // The marks don't distinguish --mixed from --all, which destroys renamed files too.
+    // Protect the history of renamed files only in the OWN plan. The other plan includes erasures
+    // with --all, which destroys that history too, and the marks don't distinguish --all from
+    // --mixed.
     Set<KeyScope> names =
         upTo == Group.OWN
             ? VersionScan.all(catalog)
@@ -155,8 +168,8 @@ public final class RestoredErasures {
   }
 
   private static long destroy(Catalog restored, ErasePlan plan, ErasePlanExecutor executor) {
-    // The original erasure spared locked versions, so these locks must have been removed before it
-    // ran.
+    // A version may be locked in the restored catalog. The original erasure spared locked versions,
+    // so the lock must have been removed between the backup and the erasure. Remove it again.
     List<TracedVersion> unlocked =
         plan.locked().stream().filter(version -> unlock(restored, version.ref())).toList();
     executor.run(plan.including(unlocked));

@@ -22,9 +22,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// The versions and jobs that an [ErasureTrace] has found to be related to the files being erased.
-/// Each has a [Derivation], which says how closely it is related and why. A version is *spared* if
-/// the erasure must neither destroy it nor search further from it. A *gone* version is one that
-/// records mention but that may no longer exist.
+/// Each has a [Derivation], which says how closely it is related and why. A traced version's
+/// derivation is its `lead()`, and `a.group().within(b.group())` means that `a` is at least as
+/// closely related as `b`.
+///
+/// A version is *spared* if the erasure must neither destroy it nor search further from it. A
+/// *gone* version is one that records mention but that may no longer exist. A `Source` is a
+/// description of a version, which can outlive the version itself.
 ///
 /// A finding can only become more closely related, never less, which guarantees that the trace
 /// terminates. Not thread-safe.
@@ -46,7 +50,8 @@ final class TraceResults {
   private final Map<String, TracedVersion> byStorage = new HashMap<>();
   private final Map<ContentTag, TracedVersion> byContent = new HashMap<>();
 
-  /// The locks of the versions that exist.
+  /// The object lock settings of each found version that exists and is not spared. Every such
+  /// version has an entry, even if it is unlocked, so the keys also show which versions exist.
   private final Map<VersionId, ObjectLock> locks = new HashMap<>();
 
   /// The derivations of versions that are known only by id, and may no longer exist.
@@ -179,8 +184,8 @@ final class TraceResults {
     return StoredDataId.of(version).map(byStoredData::get);
   }
 
-  /// Records the content of a version that may no longer exist, in which case only the content can
-  /// identify its copies.
+  /// Records the content of a version that may no longer exist. If it is gone, its copies can only
+  /// be recognized by their content, so they count as possible matches at best.
   ///
   /// @return true if no scan has looked for this content yet
   boolean recordContent(Source source, Derivation versionDerivation) {

@@ -38,8 +38,9 @@ record TracedJob(
     return JobVersions.isDerived(JobVersions.resultVersionId(id), version);
   }
 
-  /// Returns the derivation of one of the job's results. If the outputs have different derivations,
-  /// a copy without a `mark` can't be classified.
+  /// Returns the derivation of one of the job's results. If the job's outputs have different
+  /// derivations, the result must be matched with its input: by `mark` if present, or else by its
+  /// original key. A copy without a `mark` can't be matched, and gives an empty result.
   ///
   /// @param mark the index of the input that the version was made from, if it was recorded
   /// @param key supplies the key under which the version was originally stored

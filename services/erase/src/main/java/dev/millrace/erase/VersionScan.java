@@ -19,10 +19,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// One step of an erasure's search (`ErasureTrace`). It makes one pass over all stored versions,
-/// and adds to the findings those that were asked to be erased, or that are copies, results or work
-/// files of anything found so far. A `Derivation` says how closely a version is related to the
-/// erased files, and why.
+/// One step of an erasure's search (`ErasureTrace`), which makes a single pass over all stored
+/// versions. It adds a version to the results if the user asked to erase it, or if it is a copy,
+/// job result or work file of anything found so far. A `Derivation` says how closely a version is
+/// related to the erased files, and why.
 record VersionScan(
     Catalog catalog,
     MasterKeys keys,

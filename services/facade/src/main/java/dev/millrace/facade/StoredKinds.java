@@ -61,9 +61,10 @@ public final class StoredKinds {
         .toList();
   }
 
-  /// Returns the kinds of record that grant access through a secret, such as tokens, and the kinds
-  /// that belong to such a record. A new kind that grants access counts as a credential unless it
-  /// is excluded here.
+  /// Returns the kinds of record that hold credentials, which grant access through a secret such as
+  /// a token. The kinds of record that belong to a credential are included too. Every kind with
+  /// `Access.GRANTS` counts as a credential unless this method excludes it, so a new kind is
+  /// included by default.
   static List<Kind<?>> credentials() {
     Set<String> withoutSecret =
         Set.of(

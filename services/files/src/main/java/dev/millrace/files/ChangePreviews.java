@@ -122,6 +122,9 @@ public final class ChangePreviews {
         forecast -> forecast.storeResults(target, readable ? request.sources() : List.of()));
   }
 
+  /// Runs `changes` against a new forecast for a bucket, and returns the consequences. A caller who
+  /// uses a restricted credential (`caller.limit()` is present) doesn't see the consequences that
+  /// concern access.
   private Forecast collect(
       Caller caller,
       BucketName name,
@@ -136,8 +139,8 @@ public final class ChangePreviews {
             clock,
             undoneMillis,
             (what, text) -> entries.add(new Foreseen(what, text))));
-    // Don't report the caller as a new reader. That could happen when the source is the caller's
-    // own job result, which has no grants.
+    // Don't report that the caller would gain access. The forecast can say so when the source is
+    // the caller's own job result, because such a result has no grants.
     entries.remove(new Foreseen(ChangePlan.Consequence.GAINS, caller.name()));
     entries.removeIf(it -> caller.limit().isPresent() && it.consequence().concernsAccess());
     return new Forecast(List.copyOf(entries));

@@ -51,7 +51,7 @@ public final class FileSearch {
   private final long startNanos;
   private final List<Match> matches = new ArrayList<>();
 
-  /// The last `BUCKET/KEY` that was compared.
+  /// The last `BUCKET/KEY` that was compared with the query. The next step continues after it.
   private String position;
 
   private FileSearch(Files files, Find request, Clock clock) {
@@ -151,7 +151,8 @@ public final class FileSearch {
   }
 
   /// Reads a page of versions, and returns the delete marker of each file that is in the trash.
-  /// That depends on a key's whole history, so the history of the last key is read to its end.
+  /// Whether a file is in the trash depends on its key's whole history. If the page ends in the
+  /// middle of a history, the rest of that history is therefore read too.
   private ListPage readTrash(ListRequest list) {
     var versions =
         new ListRequest(list.bucket(), list.prefix(), "", true, list.after(), list.limit());
@@ -183,12 +184,19 @@ public final class FileSearch {
     }
   }
 
+  /// Compares one listed key with the query, and advances `position`. The folders in the key's path
+  /// can match too. Folders that were already part of the previous key are skipped, so each is
+  /// reported once.
+  ///
+  /// @param base the folder being searched, whose own name is not compared. It is empty in a search
+  ///   of all buckets
   private void visit(String base, String fullPath, Listed entry) {
     String name = fullPath.substring(base.length());
     List<String> paths =
         query.matchesAlong(name, searchesTrash() ? "" : position.substring(base.length()));
     if (searchesTrash() && !paths.isEmpty()) {
-      // A folder with deleted files may still exist, so its deleted files are reported instead.
+      // In the trash, report the deleted file itself even if only a folder in its path matched,
+      // because that folder may still exist.
       paths = List.of(name);
     }
     for (String path : paths) {

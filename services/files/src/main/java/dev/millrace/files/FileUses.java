@@ -60,6 +60,11 @@ public final class FileUses {
     handlers.add(UseOperations.FIND_ANALYSES, this::findAnalyses);
   }
 
+  /// Lists the active links in a scope that the caller may see, counts the others, and reports
+  /// whether there is any analysis or any link at all, active or not.
+  ///
+  /// An administrator sees all links, and anyone else sees only their own. A link's `url` is filled
+  /// in only for its creator, so its presence shows that the link is the caller's.
   private UseOperations.Uses uses(Caller caller, KeyScope scope) {
     if (!permissions.may(caller, Right.DELETE, scope.bucket(), scope.path())) {
       permissions.require(caller, Right.READ, scope.bucket(), scope.path());
@@ -78,6 +83,8 @@ public final class FileUses {
         !all.isEmpty() || !fileAnalyses.within(scope).isEmpty());
   }
 
+  /// Whether the caller created this share for another account. Such a link has a recipient instead
+  /// of a URL. A caller whose credential is restricted (`limit`) never counts as its creator.
   private static boolean isOwnShare(Caller caller, Link link) {
     return link.recipient().isPresent()
         && link.user().equals(caller.name())

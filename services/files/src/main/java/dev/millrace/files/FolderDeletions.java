@@ -51,8 +51,10 @@ public final class FolderDeletions implements MoveParticipant {
     }
   }
 
-  /// Returns the period of a folder's last deletion. The period is empty if the folder has no
-  /// deleted files.
+  /// Returns the period of a folder's last deletion. This is the reported period, for the newest
+  /// deleted file or a folder above it, that contains that file's deletion. If none was reported,
+  /// the period is inferred. If the folder has no deleted files, returns an empty period, which
+  /// ends before it begins.
   Period lastDeletion(KeyScope folder) {
     Optional<Listed> newest =
         currentDeleteMarkers(folder).max(Comparator.comparingLong(Listed::createdMillis));

@@ -23,6 +23,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// Follows files through the catalog's move records. It doesn't check permissions. Thread-safe.
+///
+/// A *whole* move transfers all of a key's versions, which keep their ids. Any other move copies
+/// the current version under a new id, and leaves the history at the old name.
 public record MoveTrail(Catalog catalog) {
   /// Returns whether a file has ever been moved away from a name or out of a folder.
   public boolean anyMovedFrom(KeyScope scope) {
@@ -45,12 +48,15 @@ public record MoveTrail(Catalog catalog) {
     if (!name.equals(first) && lives(name, id)) {
       return Optional.of(name);
     }
-    // A rename leaves the version in the trash, from where it can be restored and moved again.
+    // A move by copying leaves the original version in the trash. From there it may have been
+    // restored and moved again, so look for the original too.
     ObjectRef present = MoveRecord.present(catalog::query, ObjectRef.of(version));
     return Optional.of(KeyScope.of(present.bucket(), present.key()))
         .filter(it -> !it.equals(first) && lives(it, version.id()));
   }
 
+  /// Whether a file exists at `name` and is not deleted, and the version `id` is not in that key's
+  /// trash.
   private boolean lives(KeyScope name, VersionId id) {
     List<Listed> history =
         new UncheckedVersionLookup(catalog).history(name.bucket(), new ObjectKey(name.path()));
@@ -78,8 +84,8 @@ public record MoveTrail(Catalog catalog) {
   }
 
   /// Finds the versions and delete markers that have moved to `name` since the time `millis`, and
-  /// returns the name that each had at that time. One that was created later maps to the name under
-  /// which it was created.
+  /// returns the name that each had at that time. A version or marker that was created after that
+  /// time maps to the name under which it was created.
   Map<VersionId, KeyScope> formerNames(KeyScope name, long millis) {
     Map<VersionId, KeyScope> names = new HashMap<>();
     Set<KeyScope> visited = new HashSet<>();
@@ -93,7 +99,8 @@ public record MoveTrail(Catalog catalog) {
           }
         };
     queueMovesTo.accept(name);
-    // Moves are undone newest first, so an entry's earliest move determines its name.
+    // Trace the moves backwards, newest first, so that each entry ends up with the name that it had
+    // before its earliest move.
     Map<VersionId, Long> earliest = new HashMap<>();
     while (!moves.isEmpty()) {
       MoveRecord move = moves.remove();

@@ -132,7 +132,11 @@ public final class NameHistories {
   /// Describes what has happened to the key `name` since the time `millis`: moves to and from it,
   /// and gaps in its history.
   ///
-  /// @param gapsRecordedSinceMillis the time since which the catalog has recorded gaps in histories
+  /// The result's `renamedFrom` is set if a file that existed at that time was moved here by
+  /// copying, without its history, and its original version has since been destroyed.
+  ///
+  /// @param gapsRecordedSinceMillis the time since which the catalog has recorded gaps in
+  ///   histories, or `Long.MAX_VALUE` if it doesn't record them yet
   private Past past(Caller caller, KeyScope name, long millis, long gapsRecordedSinceMillis) {
     List<Listed> history = history(name);
     Map<VersionId, KeyScope> moved = trail.formerNames(name, millis);
@@ -147,8 +151,10 @@ public final class NameHistories {
     if (!later.isEmpty()
         && history.stream().skip(later.size()).limit(1).allMatch(Listed::deleteMarker)) {
       // The history shows no file at that time. But if the next version was stored before the
-      // catalog began to record gaps, an older version may have been destroyed without a trace, so
-      // report a possible gap.
+      // catalog began to record gaps, an older version may have been destroyed without a trace.
+      // Report a suspected gap, which is marked by starting at time 0. If a retention rule could
+      // explain the gap, it is reported under the next version's id, and otherwise under
+      // `UNRECORDED`.
       Listed next = later.getLast();
       String id = next.version().toString();
       HistoryGap below = gaps.get(id);
@@ -188,6 +194,10 @@ public final class NameHistories {
   /// takes all versions of a key, so the first such move after that time took everything that
   /// existed then.
   ///
+  /// The result also says whether a file existed at that time, which version was current then,
+  /// whether `name` has that content again, and which versions were added later. Versions are
+  /// disclosed only if the caller may read the new name.
+  ///
   /// @param currentHistory the versions that are now stored under `name`, newest first
   private Optional<Departure> departure(
       Caller caller, KeyScope name, List<Listed> currentHistory, long millis) {
@@ -208,8 +218,9 @@ public final class NameHistories {
               destinationHistory.stream()
                   .takeWhile(it -> !entryAtTime.equals(Optional.of(it)))
                   .toList();
-          // No gap is recorded for a version that was removed with its whole history, but its id
-          // shows when it was created.
+          // The version from that time was destroyed if a recorded gap covers the time. No gap is
+          // recorded when a whole history is destroyed, however. In that case, check whether the id
+          // of a moved version shows that it had been created by that time.
           boolean wasDestroyed =
               gaps(
                           entryAtTime.isPresent()
@@ -274,8 +285,11 @@ public final class NameHistories {
     return catalog.query(new CatalogQuery.GetBucket(name));
   }
 
-  /// Predicts the consequences of writes. As when planning a move, only a caller who may make the
-  /// change learns who has access.
+  /// Predicts the consequences of the writes that a restore would make. A write with a source
+  /// restores that version, and one without a source deletes the file.
+  ///
+  /// As when planning a move, only a caller who may make a change learns its consequences. A caller
+  /// whose credential is restricted (`limit`) is not told who gains or loses access.
   private Forecast forecast(Caller caller, Writes request) {
     List<Write> writes =
         HistoryOperations.requireBatch(request.writes()).stream()

@@ -160,6 +160,9 @@ public final class Trash {
     return new PurgePlan(plan.build(), Math.max(0, deletionTimes.getMax()));
   }
 
+  /// Returns what purging one key would do. `DESTROYED_BENEATH` means that a newer file has the
+  /// same name, and only the deleted versions beneath it are destroyed. `HELD` means that object
+  /// lock protects a version.
   private List<Consequence> consequences(Caller caller, Bucket bucket, KeyHistory history) {
     if (!permissions.may(caller, Right.DELETE, bucket.name(), history.key().value())) {
       return List.of(Consequence.DENIED);
@@ -189,6 +192,9 @@ public final class Trash {
     return history.trash().stream().mapToLong(Listed::storedMillis).max().orElseThrow();
   }
 
+  /// Purges the next batch of keys in a scope. If the request carries out a plan (`plannedMillis`),
+  /// files that were deleted after the plan was made are kept. Without a plan, a deleted file is
+  /// kept if a newer file has the same name. Folder markers are purged too, but not counted.
   private Purged purge(Caller caller, Purge request) {
     KeyScope scope = request.scope();
     requirePurge(caller, scope);

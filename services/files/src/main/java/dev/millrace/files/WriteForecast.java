@@ -85,9 +85,10 @@ public final class WriteForecast {
     }
   }
 
-  /// Adds the consequences of copying a version. Share links and people that can already read the
-  /// source gain nothing. The exception is a copy of an earlier version: a link serves only the
-  /// current version, so restoring an earlier one does expose it.
+  /// Adds the consequences of copying a version. A share link or person that can already read the
+  /// source gains nothing, and isn't reported. However, a link serves only the current version. If
+  /// `source` names a particular version, every link to the destination is therefore reported as
+  /// gaining access.
   void copy(ObjectRef source, ObjectKey key) {
     KeyScope name = KeyScope.of(bucket, key);
     KeyScope origin = KeyScope.of(source.bucket(), source.key());
@@ -125,7 +126,8 @@ public final class WriteForecast {
   /// Adds the consequences of storing results that don't exist yet, in a file or anywhere in a
   /// folder. Their size is unknown, so lifecycle rules that filter by size see an empty file.
   ///
-  /// @param sources people who can read all of these gain nothing. If empty, everyone counts
+  /// @param sources the inputs of the results. A person who can read all of them gains nothing. If
+  ///   the list is empty, everyone who can read the target is reported
   void storeResults(KeyScope target, List<KeyScope> sources) {
     var key = new ObjectKey(target.folder() ? target.path() + "*" : target.path());
     retention.reportWriteConsequences(

@@ -28,8 +28,9 @@ import java.util.function.ObjLongConsumer;
 public final class BucketImport {
   /// Runs the work on many keys at once.
   public interface Workers {
-    /// Runs all the work that `producer` submits, and waits for it. The producer passes the size of
-    /// each item's largest transfer along with the item.
+    /// Runs all the work that `producer` submits, and waits for it. `producer` is called with a
+    /// function for submitting work, which takes a `Runnable` and the size in bytes of its largest
+    /// transfer.
     void runAll(Consumer<ObjLongConsumer<Runnable>> producer);
   }
 
@@ -37,7 +38,10 @@ public final class BucketImport {
   private final SourceBucket source;
   private final BucketName bucket;
   private final Workers workers;
+
+  /// Whether the work on any key has failed.
   private volatile boolean incomplete;
+
   private volatile boolean sourceHasKeys;
 
   /// Prepares to import the source bucket `name` into `bucket`, and queries the source for its
@@ -90,7 +94,8 @@ public final class BucketImport {
     }
   }
 
-  /// Visits the source's keys, and then the imported keys that exist only in Millrace. The source's
+  /// Visits the source's keys, and then the keys that were imported earlier but no longer exist at
+  /// the source. To find the latter, the sorted listings of both sides are merged. The source's
   /// keys are sorted here, because not every server lists them in order.
   private void forEachKey(boolean existsInMillrace, BiConsumer<String, KeyImport> action) {
     Comparator<String> order =
@@ -147,6 +152,9 @@ public final class BucketImport {
     }
   }
 
+  /// Sends the source bucket's settings to Millrace, and reports those that were refused or still
+  /// differ. Unless the run writes, the settings are only compared. `skipped` holds the settings to
+  /// leave alone.
   private void importSettings(
       SourceSettings settings, Optional<Dialect> dialect, Set<BucketSetting> skipped) {
     if (!settings.lifecycle().isEmpty() && (incomplete || !source.locksKnown())) {

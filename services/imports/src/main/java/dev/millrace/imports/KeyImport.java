@@ -26,7 +26,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Makes one key's version history in Millrace match that on the source S3 server, or reports how
-/// it differs. [VersionHistoryDiff] works out the steps. Not thread-safe.
+/// it differs. Not thread-safe.
+///
+/// [VersionHistoryDiff] works out one *step* for each source version. A *copy* is the imported
+/// version in Millrace, and its *origin* records where it came from. A step is *in place* if it
+/// needs no change. Otherwise the version is copied, or its existing copy is *promoted* to be the
+/// newest version.
+///
+/// A *null version* is S3's term for an object written without versioning. Its version id is empty
+/// here. The calls of `listener().received(0)` report no progress, but give the listener a chance
+/// to stop the import.
 final class KeyImport implements AutoCloseable {
   private final ImportRun run;
   private final SourceBucket source;
@@ -68,8 +77,9 @@ final class KeyImport implements AutoCloseable {
         .orElseGet(() -> CopyIds.isImported(entry.id()));
   }
 
-  /// Applies the steps in order, and stops at the first failure. Nothing is removed until the key
-  /// has all the source's versions.
+  /// Applies the steps in order, then updates the tags and object locks of existing copies, and
+  /// finally removes surplus copies. It stops at the first failure, so nothing is removed until the
+  /// key has all the source's versions.
   void repair() {
     if (diff.wouldUndoLocalChange()) {
       throw new MillraceException(ErrorCode.PRECONDITION_FAILED, explainLocalChange());
@@ -170,6 +180,9 @@ final class KeyImport implements AutoCloseable {
   /// Removes surplus copies: imported versions that the source no longer lists, or that a newer
   /// copy has superseded. They are removed oldest first, so that none of them briefly becomes the
   /// current version.
+  ///
+  /// If the source no longer has the key at all, removal stops at the first copy that must be kept.
+  /// A surplus null version is skipped if the import has just replaced it with a new one.
   private void removeSurplus() {
     boolean nullReplaced =
         diff.steps()
@@ -189,6 +202,10 @@ final class KeyImport implements AutoCloseable {
     }
   }
 
+  /// Whether this run may remove a surplus copy. A superseded copy may be removed unless it is
+  /// locked. Any other version is removed only with `--mirror`, and only if the source confirms
+  /// that the original is gone or has replaced it. A delete marker is removed with `--mirror`, or
+  /// if the source still has the key.
   private boolean mayRemove(VersionHistoryDiff.Surplus surplus) {
     HistoryEntry copy = surplus.copy();
     if (reasonToKeep(copy).isPresent()) {
@@ -231,8 +248,8 @@ final class KeyImport implements AutoCloseable {
         : Optional.of("the source lists no versions: use a key that may list them");
   }
 
-  /// Returns the first difference, with its remedy. Tags and locks are compared only in check mode,
-  /// because an import has just compared them.
+  /// Returns the first difference between the two histories, with its remedy. Tags and locks are
+  /// compared only in check mode. In the other modes, `repair` has just compared them.
   Optional<String> difference() {
     if (diff.wouldUndoLocalChange()) {
       return Optional.of(explainLocalChange());
@@ -278,8 +295,8 @@ final class KeyImport implements AutoCloseable {
         : Optional.empty();
   }
 
-  /// Returns whether a copy is an old version that Millrace's versioned bucket has kept, although
-  /// the unversioned source has replaced it.
+  /// Whether a copy is an old version that only Millrace has kept. This happens when an object is
+  /// overwritten in an unversioned source bucket, while the bucket in Millrace is versioned.
   private boolean isKeptByLocalVersioning(HistoryEntry copy) {
     return !current.equals(Optional.of(copy.id()))
         && copy.origin()

@@ -27,8 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Copies the content of one version from the source S3 server into Millrace, and verifies it. If
-/// its ETag can be recomputed, that is the check. Otherwise, the version is downloaded twice and
-/// the two MD5s are compared.
+/// its ETag can be recomputed from the content, the copy is verified against the ETag. Otherwise,
+/// the version is downloaded twice and the two MD5s are compared.
 ///
 /// @param id the id for the copy
 record VersionCopy(
@@ -41,6 +41,9 @@ record VersionCopy(
   private static final String METADATA = "x-amz-meta-";
   private static final int BLOCK_BYTES = (int) (64 * ByteUnits.KIB);
 
+  /// Downloads, verifies and stores the version. The part sizes of a multipart upload are sent to
+  /// Millrace in a header. If there are too many to fit, the first download only verifies the ETag,
+  /// and a second download is stored without them.
   ObjectInfo store() {
     Map<String, String> tags = source.tags(version).orElse(Map.of());
     Optional<ObjectLock> lock = source.lock(version);
@@ -58,7 +61,8 @@ record VersionCopy(
           return readAgain(
               md5(new VerifiedBody(body, version.sizeBytes(), etag.get(), _ -> {})), tags, lock);
         } catch (MillraceException e) {
-          // With server-side encryption, the ETag may look like an MD5 without being one.
+          // With server-side encryption, the ETag may look like an MD5 without being one. In that
+          // case, fall back to downloading the version twice.
           if (e.code() != ErrorCode.DIGEST_MISMATCH
               || !body.headers().containsKey("x-amz-server-side-encryption")) {
             throw e;

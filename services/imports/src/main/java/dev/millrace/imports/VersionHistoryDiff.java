@@ -12,16 +12,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Compares the versions of one key on the source S3 server with their imported copies in Millrace
-/// (the target), and works out the steps that make them match. Long histories are kept in temporary
-/// files. Not thread-safe.
+/// (the target), and works out the steps that make them match. A copy is matched to its original by
+/// a *fingerprint* of the original, which is part of the copy's version id. Long histories are kept
+/// in temporary files. Not thread-safe.
 ///
-/// The oldest source versions whose copies are already in the right order stay in place. Each later
-/// version is copied, or its existing copy is promoted to be the newest version, so the last step
-/// makes the correct version current.
+/// Starting from the oldest, source versions stay *in place* for as long as their copies exist and
+/// are in the right order. Each later version is copied, or its existing copy is promoted to be the
+/// newest version. The last step therefore makes the correct version current.
 ///
-/// A delete marker that wasn't imported can stand in for a source marker at the same position. This
-/// is needed because the same lifecycle rule adds markers on both sides, and because markers
-/// imported by release 0.2 don't record their origin.
+/// A delete marker in Millrace that wasn't imported can count as the copy of a source marker at the
+/// same position. It is then called a *stand-in*. Stand-ins are needed because the same lifecycle
+/// rule adds markers on both sides, and because markers imported by release 0.2 don't record their
+/// origin.
 final class VersionHistoryDiff implements AutoCloseable {
   /// A source version or delete marker, and its state in Millrace.
   ///
@@ -32,14 +34,15 @@ final class VersionHistoryDiff implements AutoCloseable {
 
   /// An imported version that no step uses.
   ///
-  /// @param superseded whether its original still exists at the source, and has or will get another
-  ///   copy
+  /// @param superseded true if its original still exists at the source, but is represented by
+  ///   another copy, which either exists already or will be made
   record Surplus(HistoryEntry copy, boolean superseded) {}
 
   /// An imported version in Millrace, with its position in the key's history.
   ///
   /// @param depth the number of newer entries, which is 0 for the current version
-  /// @param standIns the number of delete markers directly after it that were not imported
+  /// @param standIns the number of consecutive delete markers that were written directly after this
+  ///   version and were not imported
   record Copy(HistoryEntry entry, long depth, long standIns) {}
 
   /// A version of the source, with its newest readable copy.
@@ -50,7 +53,12 @@ final class VersionHistoryDiff implements AutoCloseable {
   private Optional<HistoryEntry> current = Optional.empty();
   private long sourceCount;
   private long targetCount;
+
+  /// The number of consecutive delete markers at the oldest end of Millrace's history that were not
+  /// imported. While the constructor reads that history, it counts such markers at the oldest end
+  /// of the part read so far.
   private long oldestStandIns;
+
   private boolean wouldUndoLocalChange;
 
   /// Reads and compares both histories.
@@ -91,6 +99,8 @@ final class VersionHistoryDiff implements AutoCloseable {
     return new ExternalSort<>(Comparator.comparingLong(order), new JsonCodec<>(type));
   }
 
+  /// Pairs each source version with its newest readable copy, and records all other copies as
+  /// surplus. Both iterators must be sorted by fingerprint.
   private void join(Iterator<Pair> originals, Iterator<Copy> copies, ExternalSort<Pair> pairs) {
     Copy copy = next(copies);
     while (originals.hasNext()) {
@@ -117,10 +127,13 @@ final class VersionHistoryDiff implements AutoCloseable {
     return copies.hasNext() ? copies.next() : null;
   }
 
-  /// Walks the source's history from the oldest entry, and creates a step for each. Entries are in
-  /// place for as long as each has a copy, or a stand-in marker, that is newer than the previous
-  /// one. For example, if the source has A, B, C and Millrace has A, C, then A stays, B is copied
-  /// and C is promoted.
+  /// Walks the source's history from the oldest entry, and creates a step for each. An entry is in
+  /// place if all earlier entries are, and if its copy or stand-in is newer than that of the
+  /// previous entry. The last entry must also be the current version in Millrace. For example, if
+  /// the source has A, B, C and Millrace has A, C, then A stays, B is copied and C is promoted.
+  ///
+  /// @param deletedInMillrace whether the newest entry in Millrace is a delete marker that wasn't
+  ///   imported. It can stand in for a delete marker that ends the source's history
   private void planSteps(Iterator<Pair> pairs, boolean deletedInMillrace) {
     long depth = targetCount;
     long standIns = oldestStandIns;

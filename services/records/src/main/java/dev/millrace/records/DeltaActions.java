@@ -20,7 +20,8 @@ import java.util.function.BiConsumer;
 final class DeltaActions {
   private static final JsonFactory JSON = new JsonFactory();
 
-  /// The actions that decide whether a table can be read. The newest of each kind applies.
+  /// The two actions, called *settings* here, that decide whether Millrace can read a table. The
+  /// newest of each kind applies.
   enum Setting {
     PROTOCOL,
     METADATA

@@ -58,8 +58,12 @@ public record DeltaTables(
     }
   }
 
-  /// Returns the states of the keys that are data files of a table. A subfolder that the log has
-  /// never used isn't part of the table. If tables are nested, the inner one decides.
+  /// Returns the state of each key that is a data file of a Delta table. Other keys are omitted,
+  /// including those in a subfolder that the table's log has never used. If tables are nested, the
+  /// inner one decides.
+  ///
+  /// A log that has been cleaned up can't prove that a subfolder was never used, so files in such a
+  /// subfolder are `UNKNOWN`.
   public Map<String, State> states(Collection<String> keys) {
     Map<String, Set<String>> byRoot = new TreeMap<>();
     for (String key : keys) {
@@ -101,8 +105,9 @@ public record DeltaTables(
     for (String key : keys) {
       if (DeltaNames.isInUsualFolder(root, key)
           || usedFolders.contains(DeltaNames.subfolder(root, key))) {
-        // If the log can't be used, its problem replaces the state of a live or unmentioned file. A
-        // file that the log is known to have removed stays `ABSENT`.
+        // The file is in the table's own folder, in a partition, or in a subfolder that the log
+        // mentions. If the log can't be used, `refusal` says why, and becomes the state of a live
+        // or unmentioned file. A file that the log is known to have removed stays `ABSENT`.
         statesByKey.merge(
             key,
             refusal.orElse(State.ABSENT),
@@ -116,7 +121,8 @@ public record DeltaTables(
     return statesByKey;
   }
 
-  /// Replays a log backwards from its newest file, until it has found every key and every setting.
+  /// Replays a log backwards from its newest file. It stops once it has found an action for every
+  /// key, and both of the table's settings (its protocol and its metadata).
   ///
   /// @param states receives the newest action for each key
   /// @param mentioned receives the key of every data file in the actions that were read
@@ -176,8 +182,9 @@ public record DeltaTables(
 
   /// Passes each data file that a new log file adds or removes to `actions`.
   ///
-  /// @return false if other data files may be affected too, as they are by a table's first commit
-  ///   (version 0) or by a change of its settings
+  /// @return false if other data files may be affected too. That is the case for a table's first
+  ///   commit (version 0), for a commit that changes the protocol or the metadata, and for a log
+  ///   file that can't be read
   public boolean forEachAffectedFile(ObjectKey logFile, BiConsumer<String, State> actions) {
     if (DeltaNames.tableOfCommit(logFile.value()).isPresent()) {
       return !logFile.value().endsWith("0".repeat(20) + ".json")
@@ -186,7 +193,8 @@ public record DeltaTables(
               .filter(it -> it.supportedSettings().isEmpty())
               .isPresent();
     }
-    // A checkpoint adds nothing new, unless the commits that lead up to it are missing.
+    // The file is a checkpoint. It adds nothing new if the commits for its own version and the
+    // previous version both exist.
     String folder = DeltaNames.tableOfLogFile(logFile.value()).orElseThrow() + DeltaNames.LOG;
     return DeltaSegment.versionOf(logFile.value().substring(folder.length())).stream()
         .flatMap(version -> Stream.of(version - 1, version))

@@ -113,8 +113,8 @@ public record FileIndex<T extends Record>(
         .toList();
   }
 
-  /// Finds records by terms that every release has indexed, so the index needn't be built first.
-  /// The stream reads records lazily, and ends after `maxEntries` index entries.
+  /// Finds records without building the index first. Use it only for terms that every release has
+  /// indexed. The stream reads records lazily, and ends after `maxEntries` index entries.
   public Stream<Row<T>> findWithoutBuilding(List<String> prefixes, int maxEntries) {
     return prefixes.stream()
         .flatMap(prefix -> records.stream(entries, prefix))

@@ -75,8 +75,9 @@ public final class Records {
     if (format >= FeatureFormat.MOVES) {
       catalog.execute(new CatalogCommand.RequireFormat(format));
     } else if (catalog.query(new CatalogQuery.CountJobs(Optional.empty())).isEmpty()) {
-      // Masters of release 0.3 don't have `RequireFormat`. They do reject `IndexJobs` before format
-      // 9, so that command serves as the test.
+      // Masters of release 0.3 don't have `RequireFormat`, so the older formats are tested
+      // indirectly. If the catalog has no job counts yet, send `IndexJobs`, which those masters
+      // reject before format 9.
       catalog.execute(new CatalogCommand.IndexJobs());
     }
     confirmedFormat.accumulateAndGet(format, Math::max);

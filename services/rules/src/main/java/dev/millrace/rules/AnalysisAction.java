@@ -41,6 +41,9 @@ import java.util.stream.Stream;
 /// the `analyse` command does. A recording is a main file and its companion files, and its result
 /// is a folder with a report.
 ///
+/// The rule keeps a `TrackedFile` record for each main file. A file's `producer` is the job that
+/// wrote it.
+///
 /// @param owner the account with whose permissions the jobs run
 /// @param template the settings of the analysis
 record AnalysisAction(
@@ -136,7 +139,9 @@ record AnalysisAction(
             .map(name -> new ObjectKey(folder + name))
             .toList();
     String path = scope.path(queued.key());
-    // A recording keeps the name of its result, unless an edit has changed the rule's folder.
+    // Keep the result folder name that was chosen earlier, with or without the extension. A new
+    // name is needed only if the stored one no longer matches the file's path, as after the rule's
+    // folder was edited.
     boolean keepsOutputName = List.of(path, Recordings.nameOf(path)).contains(queued.output());
     TrackedFile file =
         queued.withPlan(companions, keepsOutputName ? queued.output() : outputName(queued.key()));
@@ -185,8 +190,9 @@ record AnalysisAction(
             .isPresent();
   }
 
-  /// Returns the job that produced the current report, if it read these versions with this template
-  /// and the template's current script.
+  /// Returns the job that produced the current report, provided that the report still applies. The
+  /// job must have read exactly these input versions, with this template and the template's current
+  /// script, and no file in the result folder may have been deleted since.
   private Optional<JobId> matchingReport(TrackedFile file, List<ObjectRef> inputs) {
     var report =
         ObjectRef.current(
@@ -213,8 +219,8 @@ record AnalysisAction(
         && identities(spec.inputs()).equals(identities(inputs));
   }
 
-  /// Identifies inputs by base name and version id. A version keeps its id when its folder is
-  /// moved, but a report contains its files' names.
+  /// Identifies inputs by file name and version id. The folder is left out, because a version keeps
+  /// its id when its folder is moved. The file name is included, because the report mentions it.
   private static List<String> identities(List<ObjectRef> inputs) {
     return inputs.stream().map(ref -> KeyPaths.name(ref.key().value()) + ref.version()).toList();
   }

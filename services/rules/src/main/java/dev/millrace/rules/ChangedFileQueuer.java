@@ -27,10 +27,15 @@ import java.util.function.BiConsumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// The first stage of a rule (a folder automation). It queues the input files whose contents or
-/// outputs have changed, in the rule's ledger, which holds the state of each input file. It reads
-/// the bucket's change feed, and falls back to a listing if the feed doesn't go back far enough.
-/// Queueing a file twice is harmless. Not thread-safe.
+/// The first stage of a rule (a folder automation). It finds the input files whose contents or
+/// outputs have changed, and queues them for processing. Queueing a file twice is harmless. Not
+/// thread-safe.
+///
+/// The queue is part of the rule's *ledger* (`TrackedFileStore`), which holds a record with the
+/// state of each input file. Changes normally come from the bucket's change feed. A full scan of
+/// the input folder is started instead if the feed doesn't go back far enough, or if the scripts or
+/// environments that the rule runs (`software`) have changed. While a scan is in progress,
+/// `scanAfter` holds its position.
 record ChangedFileQueuer(
     RuleParts parts,
     StoredRule rule,
@@ -119,9 +124,11 @@ record ChangedFileQueuer(
     return true;
   }
 
-  /// Queues the files that commits of Delta tables add or remove.
+  /// Queues the data files that are added or removed by commits to the log of a Delta Lake table.
+  /// Files that were waiting for such a commit are queued too.
   ///
-  /// @return false when all files have to be checked instead
+  /// @return false if the affected files can't be determined or are too many, so that a full scan
+  ///   is needed
   private boolean queueDeltaChanges(List<FeedEntry> commits, BucketName bucket) {
     Set<ObjectKey> changedKeys = new HashSet<>();
     BiConsumer<String, DeltaTables.State> collectKey =
@@ -163,8 +170,8 @@ record ChangedFileQueuer(
     return entry.type() == FeedEntry.Type.DELETE_MARKER_CREATED ? List.of() : List.of(version);
   }
 
-  /// Returns the inputs whose output someone else has written or deleted. An input whose job failed
-  /// isn't retried for that reason.
+  /// Returns the inputs whose output someone other than the rule has written or deleted. An input
+  /// whose job failed is left out, so that such a change doesn't retry it.
   private List<TrackedFile> inputsWithChangedOutput(FeedEntry entry) {
     OutputNames names = ownership.names();
     return names
@@ -222,7 +229,8 @@ record ChangedFileQueuer(
   }
 
   /// Queues files. If a file that the ledger already has was moved, its output and its record are
-  /// moved first.
+  /// moved first, and the changes to the ledger are then computed again. A new name is left out if
+  /// the moved file is still part of a job, and is queued later when that move is handled.
   ///
   /// @param files the records to store for files that aren't in the ledger yet
   private void queue(List<TrackedFile> files) {

@@ -128,8 +128,9 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
   @Override
   public Optional<String> codeVersions() {
     if (pattern.program().isQuery() && parts.records().isFormatEnabled(FeatureFormat.RELEASE_05)) {
-      // The rule rechecks its files when this value changes: when a Delta table's log appears or
-      // disappears, or if an earlier release ignored the log.
+      // The rule rechecks its files whenever this value changes. For a query, that happens when a
+      // Delta table's log appears or disappears. It also happens after an upgrade from a release
+      // that ignored the log.
       return DeltaNames.enclosingFolders(scope.input().path()).stream()
           .map(root -> new KeyScope(scope.bucket(), root + DeltaNames.LOG))
           .filter(log -> parts.versions().currentVersions(log).findAny().isPresent())
@@ -210,7 +211,8 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
         List.copyOf(
             InputGroup.byOutput(parts.catalog().query(new CatalogQuery.GetJob(job.id())).spec())
                 .values());
-    // An empty input shares another input's task, so task numbers then no longer map to inputs.
+    // Normally task number N processes input N. An empty input shares another input's task, so if
+    // there is one, failures can't be attributed to inputs.
     if (inputs.size() > 1
         && RuleParts.lookUpConcurrently(
                 inputs,

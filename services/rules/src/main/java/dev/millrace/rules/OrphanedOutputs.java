@@ -57,8 +57,9 @@ final class OrphanedOutputs {
             .toList();
   }
 
-  /// Returns the results in the output folder whose recordings still exist but are no longer among
-  /// the rule's inputs, and that no input of this or another rule now uses.
+  /// Returns the analysis results in the output folder whose recordings still exist but are no
+  /// longer among the rule's inputs. A result is left out if its path now belongs to a current
+  /// input of this rule or of another rule.
   Stream<MovedRecording> movedRecordings() {
     return analyses.under(scope.output()).flatMap(analysis -> moved(analysis).stream());
   }
@@ -77,8 +78,8 @@ final class OrphanedOutputs {
                 .map(recording -> new MovedRecording(output, recording)));
   }
 
-  /// Lists the first page of outputs whose inputs were deleted, or were renamed and have another
-  /// output.
+  /// Lists the first page of orphans. An output is an orphan if its input was deleted, or if its
+  /// input was renamed and already has an output under the new name.
   RuleOrphans list() {
     return visitFirstPage(_ -> {});
   }
@@ -110,7 +111,8 @@ final class OrphanedOutputs {
   }
 
   /// Finds the orphans in one page of outputs. Inputs sort in nearly the same order as their
-  /// outputs, so one ledger read rules out most files.
+  /// outputs, so reading one page of the rule's tracked files shows that most outputs still have an
+  /// input. Only the remaining outputs are looked up individually.
   private Stream<OrphanFile> findInPage(List<Listed> page) {
     Set<String> tracked =
         names
@@ -149,6 +151,8 @@ final class OrphanedOutputs {
         && !belongsToTrackedInput(source.output());
   }
 
+  /// Whether an input has been renamed since `source` was produced, and the rule has already
+  /// processed it under its new name with the same program.
   private boolean hasOtherOutput(KeyScope input, OutputSource source) {
     if (!scope.selects(input)) {
       return false;
@@ -171,7 +175,8 @@ final class OrphanedOutputs {
   }
 
   /// Returns whether this rule could have produced an output. The recorded input name may predate a
-  /// rename of the rule's folder.
+  /// rename of the rule's folder, so a matching program is accepted in place of a matching folder.
+  /// `names.program()` is empty if the rule analyses recordings or writes a summary.
   private boolean couldBeFromThisRule(OutputSource source) {
     ObjectRef input = source.input();
     if (input.bucket().system()

@@ -22,13 +22,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Works out how a move affects the outputs of one automation rule. A rule runs a program on each
-/// file in its input folder and stores the result in its output folder, so when an input is moved,
-/// its output should follow. If the input leaves the rule (moves to where the rule no longer
-/// selects it), its output goes to the subfolder `moved/`.
+/// Works out how a user's move affects the outputs of one automation rule. This class changes
+/// nothing, and each instance serves one request. Thread-safe.
 ///
-/// Some outputs are included in the user's move, and the rule moves the others afterwards. This
-/// class changes nothing, and each instance serves one request. Thread-safe.
+/// A rule runs a program on each file in its input folder and stores the result in its output
+/// folder. When an input is moved, its output should follow. If the input moves to a place where
+/// the rule no longer selects it, the file has *left the rule* and is a *former input*. Its output
+/// then goes to the subfolder `moved/` of the output folder.
+///
+/// Some outputs are added to the user's move (`outputsToMove`). The rule moves the others itself
+/// afterwards (`laterMoves`).
 final class OutputMoves {
   private final RuleParts parts;
   private final StoredRule rule;
@@ -51,9 +54,10 @@ final class OutputMoves {
     this.sources = new OutputSources(parts);
   }
 
-  /// Returns the outputs to include in the user's move. If a moved folder's whole output folder can
-  /// be renamed, that is included. Otherwise only the outputs of files that left the rule earlier
-  /// are, because the rule no longer sees those files move.
+  /// Returns the outputs to include in the user's move. If the user moves an input folder, and the
+  /// matching output folder can be renamed as a whole, that rename is included. Otherwise, only the
+  /// outputs of former inputs are included. The rule can't move those later, because it no longer
+  /// notices when their files move.
   Stream<Renamed> outputsToMove() {
     return move.renames().stream()
         .flatMap(rename ->
@@ -95,8 +99,9 @@ final class OutputMoves {
         .count();
   }
 
-  /// Predicts the moves that [OutputRelocation] will make afterwards. They are derived from names
-  /// alone, because a job may still store an output before then.
+  /// Predicts the output moves that [OutputRelocation] will make after the user's move. The
+  /// prediction uses names alone, without checking which outputs exist, because a job may still
+  /// store an output before then.
   Stream<Move> laterMoves() {
     Stream<Renamed> ofInputs =
         move.renames().stream()
@@ -114,8 +119,8 @@ final class OutputMoves {
     return folder.flatMap(move::newNameOf).isPresent();
   }
 
-  /// Returns the output folder for an input folder, unless it would contain all of the rule's
-  /// outputs.
+  /// Returns the output folder that corresponds to a folder of inputs or former inputs. Returns
+  /// empty for a file, and for a folder that contains the rule's whole input folder.
   private Optional<KeyScope> outputFolderOf(KeyScope folder) {
     return folder.folder() && !folder.covers(scope.input()) && scope.mayRead(folder)
         ? inOutputFolder(folder.path().substring(scope.input().path().length()))
@@ -133,8 +138,9 @@ final class OutputMoves {
         () -> new KeyScope(scope.output().bucket(), scope.output().path() + path));
   }
 
-  /// Returns the rename of a whole output folder, if that is safe. The caller needs no permission
-  /// on the outputs, so the folder must contain only job outputs of the files being moved.
+  /// Returns the rename of a whole output folder, if that is safe. The rename is made without
+  /// checking the caller's permissions on the outputs, so the folder must contain nothing but job
+  /// outputs of the files being moved.
   private Optional<Renamed> outputFolderRename(Renamed rename) {
     return outputFolderOf(rename.from())
         .filter(from -> !versions.isVacant(from))
@@ -173,8 +179,8 @@ final class OutputMoves {
         : Stream.empty();
   }
 
-  /// Returns the output renames for files that have already left the rule, but whose outputs the
-  /// rule hasn't moved yet because it is blocked or busy.
+  /// Returns the output renames for files that are moved a second time. An earlier move took them
+  /// out of the rule, but the rule hasn't moved their outputs yet, because it is blocked or busy.
   private Stream<Renamed> renamesForPendingMoves(Renamed rename) {
     return MoveRecord.arriving(parts.catalog()::query, rename.from())
         .filter(it -> it.whole() && ownership.isInput(it.from()) && !ownership.isInput(it.to()))
@@ -204,7 +210,8 @@ final class OutputMoves {
         || (move.skips() && versions.currentVersions(file.to()).findAny().isPresent())) {
       return Stream.empty();
     }
-    // Versions below a delete marker may belong to another file.
+    // Consider only the versions since the last delete marker. Older ones may belong to another
+    // file that had this name.
     Set<VersionId> versionsOfFile =
         versions
             .list(file.from(), true, Optional.empty())
@@ -219,9 +226,12 @@ final class OutputMoves {
   }
 
   /// Finds the output that was produced from one of `inputs`, and returns its rename.
-  /// `defaultLocations` holds the output's default old and new locations. The output may be at a
-  /// numbered variant of the old location, and gets a numbered variant of the new one if that is
-  /// taken.
+  ///
+  /// When an output's name is taken, a number is added to it. This method therefore also looks for
+  /// the output under numbered variants of the old name, and picks the first free variant of the
+  /// new name.
+  ///
+  /// @param defaultLocations the output's old and new locations, without numbers
   private Optional<Renamed> find(Renamed defaultLocations, Set<VersionId> inputs) {
     return numbered(defaultLocations.from())
         .takeWhile(place -> place.equals(defaultLocations.from()) || !versions.isVacant(place))
@@ -247,8 +257,9 @@ final class OutputMoves {
         .flatMap(Optional::stream);
   }
 
-  /// Returns the versions of a file that have their own outputs, or a single empty value if outputs
-  /// aren't per version.
+  /// Returns the versions of a file that each have their own output. If the rule doesn't keep a
+  /// separate output for each version, the list has one element, an empty `Optional` that stands
+  /// for the file as a whole.
   private List<Optional<VersionId>> outputVersions(KeyScope file) {
     List<Optional<VersionId>> each =
         rule.options().eachVersion()

@@ -120,8 +120,9 @@ final class OutputOwnership {
         .anyMatch(it -> it.stored().producer().equals(file.producer()));
   }
 
-  /// Returns the file with the input version and producing job taken from its output, if the output
-  /// was produced from this file.
+  /// Fills in a file's record from its existing output. If the output was produced from this file,
+  /// the returned record has the input version and the producing job of that output. Otherwise the
+  /// record is returned unchanged.
   TrackedFile withSource(TrackedFile file) {
     return oneOutputPerWriter(file).stream()
         .flatMap(output ->
@@ -218,10 +219,13 @@ final class OutputOwnership {
         .findFirst();
   }
 
-  /// Returns whether an existing output belongs to this input. It does if the ledger says so.
-  /// Otherwise it does if a job produced it from this input, or from a deleted input with the same
-  /// name, even if the input and the output have been moved since. This lets a new rule take over
-  /// the outputs of `run --each` or of an old rule.
+  /// Returns whether an existing output belongs to this input. It does in either of these cases:
+  ///
+  /// - The ledger lists the job that wrote the output as this input's job.
+  /// - The job's record shows that the output was made from this input, or from a deleted input
+  ///   with the same name. The input and the output may have been moved since.
+  ///
+  /// The second case lets a new rule take over the outputs of `run --each` or of an old rule.
   private boolean belongsToInput(StoredVersion output, TrackedFile file) {
     if (Stream.of(file.producer(), file.job())
         .anyMatch(job -> job.isPresent() && job.equals(output.stored().producer()))) {
@@ -253,7 +257,9 @@ final class OutputOwnership {
   }
 
   /// Returns whether a job would overwrite this file. Users may keep their own files in an output's
-  /// folder, as long as the names differ from the job's files.
+  /// folder, as long as the names differ from the job's files. A name counts as one of the job's if
+  /// a job wrote any version of it. For an analysis or a summary (`names.program()` is empty), this
+  /// is always true.
   private boolean wouldBeReplaced(StoredVersion other) {
     return names.program().isEmpty()
         || parts.versions().history(other.bucket(), other.key()).stream()

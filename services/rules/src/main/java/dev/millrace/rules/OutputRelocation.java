@@ -56,9 +56,11 @@ final class OutputRelocation {
     this.scope = ownership.names().scope();
   }
 
-  /// Handles, in order, each of the given files that has been moved.
+  /// Finds out which of the given files have been moved. For each of those, in order, it moves the
+  /// output and updates the ledger. A file that is still part of a running job is left for a later
+  /// call.
   ///
-  /// @return whether any had been moved
+  /// @return whether any file had been moved
   boolean followMoves(List<TrackedFile> files) {
     List<Moved> all =
         RuleParts.lookUpConcurrently(files, this::detectMove).stream()
@@ -75,8 +77,8 @@ final class OutputRelocation {
     return !all.isEmpty();
   }
 
-  /// Returns whether a file that is still part of a job was moved to this key. The key is queued
-  /// later, when that move is handled.
+  /// Returns whether this key is the new name of a moved file that is still part of a job. Such a
+  /// key is queued later, when that move is handled.
   boolean isPostponed(ObjectKey key) {
     return postponed.contains(key);
   }
@@ -102,6 +104,7 @@ final class OutputRelocation {
         });
   }
 
+  /// Whether the file is still an input of the rule under its new name.
   private boolean staysInput(Moved moved) {
     return ownership.isInput(moved.to());
   }
@@ -181,8 +184,9 @@ final class OutputRelocation {
 
   private void flush() {
     if (!renames.isEmpty()) {
-      // This commit fails if the rule itself has been moved along with its folder in the meantime.
-      // The files then haven't left the rule, and their outputs must not be moved.
+      // Commit the rule's unchanged progress record, only to detect a conflict. The commit fails if
+      // the rule itself has been moved along with its folder in the meantime. The files then
+      // haven't left the rule, and their outputs must not be moved.
       trackedFiles.commit(trackedFiles.progress());
       if (!tryToMove(List.copyOf(renames)) && renames.size() > 1) {
         renames.forEach(one -> tryToMove(List.of(one)));

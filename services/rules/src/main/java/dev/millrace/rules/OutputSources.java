@@ -40,8 +40,8 @@ final class OutputSources {
     this.parts = parts;
   }
 
-  /// Returns the source of a file produced by an analysis, or produced under this path by a job
-  /// with `--each`.
+  /// Returns the source of an output file. Returns empty unless the file was produced by an
+  /// analysis, or by an `--each` job that wrote an output with this path.
   ///
   /// @param path the file's path relative to the output folder
   Optional<OutputSource> of(StoredVersion file, String path) {
@@ -73,7 +73,8 @@ final class OutputSources {
     return ofOriginalName(file, originalName(file));
   }
 
-  /// Returns the source of a file, or empty if the file still has its original name.
+  /// Returns the source of an output file that has been moved since it was made. Returns empty if
+  /// the file still has its original name.
   Optional<OutputSource> ofMoved(StoredVersion file) {
     return Optional.of(originalName(file))
         .filter(name -> !name.equals(KeyScope.of(file.bucket(), file.key())))
@@ -118,8 +119,9 @@ final class OutputSources {
     return existing(MoveRecord.present(parts.catalog()::query, input));
   }
 
-  /// Returns an input's current name, also following renames by `mv` and the mount. Those copy one
-  /// version to the new name, and the output doesn't move with it.
+  /// Returns an input's current name, following both kinds of move: those that take the file's
+  /// whole history, and renames by `mv` and the mount. Such a rename copies only one version to the
+  /// new name, and the output doesn't move with it.
   Optional<KeyScope> nameAfterMovesAndRenames(ObjectRef input) {
     ObjectRef last = input;
     for (Optional<ObjectRef> next = Optional.of(input); next.isPresent(); next = renamed(last)) {

@@ -9,9 +9,9 @@ import java.util.Optional;
 /// Recomputes an automation rule's outputs after an upgrade has changed its built-in program. Not
 /// thread-safe. See decision 227.
 ///
-/// It first rewrites `cohort.csv`, the table that summarises all of the rule's analyses, so that no
-/// outdated result is shown there as green (normal). It then queues a few outdated files whenever
-/// nothing else is waiting, so a new file never waits behind the backlog.
+/// The first step is to rewrite `cohort.csv`, the table that summarises all of the rule's analyses,
+/// so that no outdated result appears there as normal. After that, a few outdated files are queued
+/// whenever nothing else is waiting, so a new file never waits behind the backlog.
 record Recomputation(
     RuleParts parts, StoredRule rule, TrackedFileStore trackedFiles, RuleAction action) {
   /// How far the files have been checked.
@@ -47,7 +47,8 @@ record Recomputation(
     return changed && versions.isUpgradeFinished() ? digest : Optional.empty();
   }
 
-  /// Starts recomputing if the program has a new version, even if the rule is paused.
+  /// Starts recomputing if the program has a new version, even if the rule is paused. If the rule
+  /// hasn't finished any file yet (`outcomes()` is 0), the new version is only recorded.
   void begin() {
     Optional<String> digest = newDigest();
     if (digest.isEmpty()) {
@@ -66,7 +67,8 @@ record Recomputation(
     }
   }
 
-  /// Queues the next outdated files, unless the rule has more urgent work.
+  /// Queues the next outdated files, unless the rule has more urgent work: queued files, or an
+  /// unfinished scan of its input folder.
   void advance() {
     RuleProgress progress = trackedFiles.progress();
     int freeJobs = action.maxConcurrentJobs() / JOB_SHARE_DIVISOR - progress.jobs().size();

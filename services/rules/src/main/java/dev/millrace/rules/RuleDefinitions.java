@@ -145,7 +145,8 @@ record RuleDefinitions(RuleParts parts) {
         after.definition().equals(before.definition())
             && after.bucketIds().equals(before.bucketIds());
     if (!onlyOwnerChanged) {
-      // Release 0.3 would keep the files that the rule no longer selects.
+      // Changing a definition needs a newer data format, because a node of release 0.3 would keep
+      // tracking the files that the rule no longer selects.
       parts.records().requireFormat(FeatureFormat.MOVES);
     }
     trackedFiles.commit(

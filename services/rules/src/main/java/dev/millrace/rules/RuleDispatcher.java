@@ -82,8 +82,9 @@ record RuleDispatcher(
           if (job.state() == JobState.SUCCEEDED) {
             return finished(file);
           }
-          // Another file made the job fail, so requeue this one. The next job will find out whether
-          // it already has its output.
+          // If no input is to blame for the job's failure, count a setback. Otherwise another file
+          // made the job fail, so requeue this one without a setback. Its next job will find out
+          // whether it already has its output.
           return failures.isEmpty()
               ? setBack(
                   file, files.size(), new ErrorMessage(job.failure().orElse(""), job.errorInfo()))
@@ -125,8 +126,9 @@ record RuleDispatcher(
         : after.withVersionAndProducer(after.version(), ownership.claim(before).producer());
   }
 
-  /// Marks a file as done and deletes leftover outputs. The balancer doesn't remove the files of an
-  /// earlier job that had a different name or owner.
+  /// Marks a file as done. If its output is a folder, this also deletes the files that the input's
+  /// previous job left there. The balancer (job scheduler) doesn't remove them if that job had a
+  /// different name or owner.
   private TrackedFile finished(TrackedFile file) {
     TrackedFile claimed = ownership.claim(file.done());
     if (file.producer().isPresent()
@@ -138,8 +140,8 @@ record RuleDispatcher(
   }
 
   /// Requeues the files whose results exceeded a quota but would now fit, and does the same for the
-  /// summary. Returns a quota error that still applies, if there is one. Files with smaller results
-  /// continue to be processed in the meantime.
+  /// rule's summary. Returns the quota error of a file or summary that still doesn't fit, if there
+  /// is one. Files with smaller results continue to be processed in the meantime.
   Optional<ErrorMessage> resumeAfterQuota() {
     List<TrackedFile> waiting =
         trackedFiles.progress().hasFilesWaitingForQuota()
@@ -212,8 +214,8 @@ record RuleDispatcher(
               .map(plan ->
                   new TrackedFileStore.Transition(Optional.of(plan.queued()), plan.planned()))
               .toList());
-      // Start a separate job for each kind of planning result. This keeps empty files apart: an
-      // empty file would share another file's task, and make that file fail too.
+      // Start a separate job for each `Finding`, which puts empty input files in a job of their
+      // own. Otherwise an empty file would share another file's task, and make that file fail too.
       plans.stream()
           .filter(Plan::needsJob)
           .collect(Collectors.groupingBy(Plan::finding))
@@ -223,9 +225,10 @@ record RuleDispatcher(
     }
   }
 
-  /// Records in the rule's progress when the first quiet period ends. A file must stay unchanged
-  /// for that period before it is processed. Call this before storing the files, so that no file
-  /// can wait forever.
+  /// Records in the rule's progress when the earliest *quiet period* ends. A quiet period is the
+  /// time for which a file must stay unchanged before it is processed. Call this before storing the
+  /// files' records, so that no file can wait forever. This method also records whether the rule
+  /// has skipped any file because it is an analysis result.
   private void recordQuietPeriods(List<Plan> plans) {
     RuleProgress before = trackedFiles.progress();
     RuleProgress after =
@@ -265,8 +268,9 @@ record RuleDispatcher(
     }
   }
 
-  /// Requeues companion files. One that arrived before its main file may have been mistaken for an
-  /// input, and planning it again drops it.
+  /// Requeues the companions of the planned files. A companion is a file that is processed together
+  /// with a main file. If it arrived before its main file, it may have been mistaken for an input.
+  /// Planning it again removes it from the inputs.
   private void requeueCompanions(List<Plan> plans) {
     trackedFiles.apply(
         plans.stream()

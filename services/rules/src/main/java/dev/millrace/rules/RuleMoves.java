@@ -25,10 +25,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Keeps automation rules working when files are moved. If a rule's input or output folder is
-/// moved, the rule is changed before the first file moves, and waits until the last one has moved.
-/// If only some inputs are moved, their outputs follow: [OutputMoves] determines which are included
-/// in the move, and [OutputRelocation] moves the others afterwards. Thread-safe.
+/// Keeps rules working when files are moved. A rule is an automation that runs a program on the
+/// files in a folder. Its *results* and its *outputs* are the same thing. Thread-safe.
+///
+/// If a rule's input or output folder is moved, the rule's definition is updated before the first
+/// file moves. The rule then waits until the last file has moved.
+///
+/// If only some input files are moved, their outputs are moved to match. [OutputMoves] determines
+/// which outputs can be included in the same move, and [OutputRelocation] moves the other outputs
+/// afterwards.
 public final class RuleMoves implements MoveParticipant {
   private static final String SUBJECT = "rule";
 
@@ -154,6 +159,7 @@ public final class RuleMoves implements MoveParticipant {
         .equals(Optional.of(rule.bucketIds()));
   }
 
+  /// Whether the move renames the rule's input folder or its output folder.
   private static boolean isMoved(Move move, StoredRule rule) {
     return folders(rule.scope()).anyMatch(folder -> move.newNameOf(folder).isPresent());
   }
@@ -180,9 +186,9 @@ public final class RuleMoves implements MoveParticipant {
         old.options());
   }
 
-  /// Returns the reason why a rule can't follow a move, if there is one. Someone who doesn't manage
-  /// the rule must not be able to redirect it to other people's files, or its results to another
-  /// bucket.
+  /// Returns the reason why a rule can't be pointed at the new name of its moved folder, if there
+  /// is one. In particular, a user who doesn't manage the rule must not be able to make it read
+  /// other people's files, or write its results to another bucket.
   private Optional<String> blockingReason(Move move, StoredRule rule) {
     RuleScope scope = rule.scope();
     if (!parts.records().isFormatEnabled(FeatureFormat.MOVES)) {
@@ -229,6 +235,9 @@ public final class RuleMoves implements MoveParticipant {
             "will move with the files, but will be blocked until its owner has access to the destination");
   }
 
+  /// Whether the rule's owner will still have a permission on a folder after the move. That is the
+  /// case if the folder doesn't move, if the owner has the permission at the new name, or if the
+  /// grant moves with the folder. Grants move unless `leaveRights` is set.
   private boolean keepsPermission(Move move, Caller owner, Right right, KeyScope folder) {
     return move.newNameOf(folder).stream()
             .allMatch(to -> parts.guard().may(owner, right, to.bucket(), to.path()))
@@ -254,15 +263,16 @@ public final class RuleMoves implements MoveParticipant {
         .filter(rule -> !isMoved(move, rule) && hasResults(rule))
         .forEach(rule -> cancelJobsOfMovedOutputs(move, rule));
     for (StoredRule rule : parts.rules().filter(it -> isMoved(move, it)).toList()) {
-      // If a rule that was added or edited after the plan conflicts with this one, the move
-      // continues anyway.
+      // A rule that was added or edited after the move was planned may conflict with this rule.
+      // Don't let that stop the move.
       Failures.tolerating(
           ErrorCode.INVALID_ARGUMENT, () -> Records.retrying(() -> follow(move, rule.name())));
     }
   }
 
-  /// Cancels the jobs that would write their outputs under the old folder name. When the move
-  /// finishes, a bucket policy's `Deny` statement no longer protects that name.
+  /// Cancels the running jobs whose inputs are being moved, and that would write their outputs into
+  /// a folder that is being moved too. Those outputs would appear under the old folder name, which
+  /// a bucket policy's `Deny` statement no longer protects once the move has finished.
   private void cancelJobsOfMovedOutputs(Move move, StoredRule rule) {
     var names = new OutputNames(rule, parts.trackedFiles(rule));
     RuleScope scope = names.scope();
@@ -278,6 +288,8 @@ public final class RuleMoves implements MoveParticipant {
                         .anyMatch(it -> it.folder() && output.startsWith(it.toString()))));
   }
 
+  /// Updates the named rule to use the new names of its folders. Returns false if the rule no
+  /// longer exists, isn't affected by the move, or can't follow it.
   private boolean follow(Move move, String name) {
     Optional<Row<StoredRule>> row =
         parts
@@ -293,7 +305,7 @@ public final class RuleMoves implements MoveParticipant {
           .replace(
               it, after, audit.entryAsChange(move.caller(), "move-rule", after.auditDescription()));
       if (!after.scope().output().equals(before.scope().output())) {
-        parts.cancelJobs(after, _ -> true); // They would write to the old name.
+        parts.cancelJobs(after, _ -> true); // The jobs would write to the old folder.
       }
     });
     return row.isPresent();

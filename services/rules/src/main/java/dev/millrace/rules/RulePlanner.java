@@ -22,11 +22,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Decides what an automation rule should do with each of its queued files: run a job, wait, mark
-/// the file as failed, or stop tracking it. It changes nothing.
+/// Decides what a rule (a folder automation) should do with each of its queued files: run a job,
+/// wait, mark the file as failed, or stop tracking it. It changes nothing. Thread-safe.
 ///
 /// A rule's *quiet time* is how long a file must remain unchanged before it is processed.
-/// *Companions* are other files that a job needs together with the input. Thread-safe.
+/// *Companions* are other files that a job needs together with the input. In a `TrackedFile`,
+/// `producer` is present if a job has already written an output for the file, and `versionOf` is
+/// present if the record stands for one specific version.
 record RulePlanner(
     RuleParts parts,
     StoredRule rule,
@@ -47,7 +49,9 @@ record RulePlanner(
   /// The decision for one file.
   ///
   /// @param queued the file's current record
-  /// @param planned its next record, or empty if the file isn't an input
+  /// @param planned its next record, or empty if the rule should stop tracking the file. If the
+  ///   next record is still `QUEUED`, the file needs a job
+  /// @param finding what the file turned out to be
   record Plan(TrackedFile queued, Optional<TrackedFile> planned, Finding finding) {
     Plan to(TrackedFile other) {
       return new Plan(queued, Optional.of(other), finding);
@@ -58,7 +62,8 @@ record RulePlanner(
     }
   }
 
-  /// Plans several files. If several need the same output path, the first one gets it.
+  /// Plans several files. If two of them need the same output path, the first one gets it and the
+  /// second is refused.
   List<Plan> plan(List<TrackedFile> files) {
     Map<String, TrackedFile> fileByOutputName = new HashMap<>();
     List<Plan> plans = new ArrayList<>();
@@ -82,8 +87,10 @@ record RulePlanner(
     return plans;
   }
 
-  /// Adjusts a plan for a file in a Delta table. Only files that the table's log lists as live may
-  /// get or keep an output.
+  /// Adjusts the plan for a data file of a Delta table. The table's transaction log says which
+  /// files belong to the table, and only those files may get a new output. If the log doesn't tell
+  /// (`UNKNOWN`), a file that has no output yet waits for the log, and a file that has one is
+  /// processed as usual.
   private Plan applyDeltaLog(Plan plan, Map<String, DeltaTables.State> deltaStates) {
     DeltaTables.State state = deltaStates.get(plan.queued().input().value());
     if (state == null || !plan.needsJob()) {
@@ -156,6 +163,9 @@ record RulePlanner(
         : file.versionOf().isEmpty();
   }
 
+  /// Returns the next record for a file that is an input. The file waits if a companion is missing,
+  /// or until the quiet time has passed for both the file and its companions. It then claims its
+  /// output path, and is marked as failed if that path is taken.
   private TrackedFile planVersion(TrackedFile queued, StoredVersion version) {
     long storedMillis =
         version.origin().map(ImportOrigin::importedMillis).orElse(version.createdMillis());
@@ -209,10 +219,12 @@ record RulePlanner(
             .isPresent();
   }
 
-  /// Returns whether a key is part of an analysis result that the rule should skip. Results are
-  /// inputs only if one of the rule's patterns selects them explicitly, or if the rule runs a
-  /// program and the analysed recording is outside its input folder. The second case is how rules
-  /// are chained.
+  /// Whether a key is part of an analysis result that the rule should skip. A result counts as an
+  /// input in only two cases:
+  ///
+  /// - One of the rule's patterns selects it explicitly.
+  /// - The rule runs a program rather than an analysis, and the analysed recording is outside the
+  ///   rule's input folder. This lets one rule process the results of another.
   private boolean isSkippedAnalysisResult(String key) {
     RuleScope scope = scope();
     if (!AnalysisResults.includes(key, this::head)

@@ -12,19 +12,19 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// The progress of a rule (a folder automation). It is stored under the rule's id, and replaced by
-/// every commit of the [TrackedFileStore], which holds the state of each input file.
+/// The progress of a rule (a folder automation), stored under the rule's id. Every commit of the
+/// [TrackedFileStore], which holds the state of each input file, replaces this record.
 ///
 /// @param writer identifies the `TrackedFileStore` instance that wrote this record
 /// @param counts the number of files in each state, by state name
 /// @param outcomes a counter that increases whenever a file enters or leaves the done or failed
 ///   state. The rule's summary files are rewritten when it changes
 /// @param jobs the jobs that have files assigned. Each is stored here before it is submitted
-/// @param scanAfter the key after which the scan of the input folder continues; empty if no scan is
-///   due
+/// @param scanAfter the key after which the scan of the input folder continues. An empty string
+///   starts a new scan, and an absent value means that no scan is due
 /// @param problem why the rule couldn't work in its last step
-/// @param quietMillis the earliest end of a quiet period, during which a file that may still be
-///   growing isn't processed
+/// @param quietMillis the earliest time at which a file's quiet period ends. During that period,
+///   the file isn't processed because it may still be growing
 /// @param leavesResults whether the rule has skipped an analysis result that it found in its input
 ///   folder
 /// @param software the versions of the scripts and environments that the outputs depend on

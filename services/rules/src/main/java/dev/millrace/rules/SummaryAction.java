@@ -98,8 +98,9 @@ record SummaryAction(EachAction each) implements RuleAction {
     return file.withPlan(List.of(), "").done();
   }
 
-  /// Does nothing. An unsubmitted job can only be left over from the rule's previous program, and
-  /// its files are requeued when the job isn't found.
+  /// Does nothing, because this action has no jobs for individual files. It can only be called for
+  /// a job that is left over from the rule's previous program. That job is then not found, and its
+  /// files are requeued.
   @Override
   public void submit(JobId id, List<TrackedFile> files) {}
 
@@ -108,7 +109,9 @@ record SummaryAction(EachAction each) implements RuleAction {
     return Map.of();
   }
 
-  /// Computes the summary, unless the stored one was computed from the same versions.
+  /// Runs the query over the rule's files and stores the summary. Nothing runs if the stored
+  /// summary was computed by the same program from the same file versions. A file with the
+  /// summary's name is replaced only if a summary query produced it.
   ///
   /// @throws MillraceException of a retryable kind if the rule or its files have changed
   void write(StoredRule rule, TrackedFileStore trackedFiles) {
@@ -164,9 +167,9 @@ record SummaryAction(EachAction each) implements RuleAction {
     }
   }
 
-  /// Drops the data files that their Delta table no longer contains. This is needed only for tables
-  /// whose transaction log isn't among the inputs, because the query itself applies the logs that
-  /// are.
+  /// Drops the data files that have been removed from their Delta table. If a table's transaction
+  /// log is among the inputs, the query applies the log itself. Only the other tables are checked
+  /// here.
   private List<ObjectRef> withoutRemoved(List<ObjectRef> files) {
     List<String> keys = files.stream().map(file -> file.key().value()).toList();
     Set<String> tablesWithLogs =
@@ -217,7 +220,9 @@ record SummaryAction(EachAction each) implements RuleAction {
       long cutoff =
           job.spec().options().overwrite().flatMap(Overwrite::cutoff).orElse(Long.MAX_VALUE);
       if (each.parts().versions().find(output).filter(it -> it.sequence() > cutoff).isPresent()) {
-        // The next attempt will find out whether the new file is a summary or a user's own file.
+        // Another file was stored under the summary's name after the job's cutoff, the catalog
+        // position from which changes count as conflicts. The next attempt will find out whether
+        // that file is a summary or a user's own file.
         throw new MillraceException(
             ErrorCode.UNAVAILABLE, "rule: its summary has changed: try again");
       }

@@ -67,8 +67,8 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
     return rule.summarizes() && lastWritten().outcomes() != progress.outcomes();
   }
 
-  /// Returns the quota error that prevented the summary from being written, without the summary's
-  /// name.
+  /// Returns the quota error that prevented the summary from being written, if the last attempt is
+  /// still current. The prefix "NAME is out of date: " is removed from the message.
   Optional<ErrorMessage> quotaError(RuleProgress progress) {
     return !rule.summarizes() || isDue(progress)
         ? Optional.empty()
@@ -135,7 +135,8 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
     var sum = new Totals.Sum();
     trackedFiles.filesAfter("").forEach(file -> add(file, action, table, sum));
     moved.forEach(one -> add(one.output(), one.recording(), false, action, table, sum));
-    // A file may have been erased in the meantime, so leave the summary to the next run.
+    // If the outcome counter has changed or an erasure is in progress, the table may include an
+    // erased file. Leave the summary to the next run in that case.
     if (parts.trackedFiles(rule).progress().outcomes() == outcomes
         && !parts.erasing().getAsBoolean()) {
       put(action.owner(), CohortTable.FILE, table.toCsv(), CohortTable::isCohortTable);
@@ -193,6 +194,8 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
         Report.FILE, _ -> new String(file.bytes(0, AnalysisResults.HEAD_BYTES), UTF_8));
   }
 
+  /// Stores a summary file as the rule's owner, unless its content is unchanged. Fails if a file of
+  /// that name exists and `replaceable` doesn't recognize it as an earlier summary.
   private void put(Caller owner, String name, byte[] content, Predicate<Source> replaceable) {
     KeyScope output = rule.scope().output();
     var key = new ObjectKey(output.path() + name);

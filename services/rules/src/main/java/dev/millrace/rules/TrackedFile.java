@@ -20,15 +20,13 @@ import java.util.function.Consumer;
 /// The record that a rule (a folder automation) keeps for one input file. The file moves through
 /// these states:
 ///
-/// ```
-/// an arrival ──► QUEUED ──► RUNNING ──► DONE or FAILED
-///                  │  ▲        └──► OUTDATED, by an arrival; QUEUED when its job has ended
-///                  ▼  │ a missing file arrives, the quiet time is over, or the quota has room
-///               INCOMPLETE
-/// ```
-///
-/// An arrival is a new version of the file. The quiet time is a wait for a file that may still be
-/// growing.
+/// - A new or changed file is `QUEUED`.
+/// - A queued file becomes `INCOMPLETE` if it must wait, for example for a missing companion file,
+///   for space in the quota, or for its *quiet time*. The quiet time is a wait for a file that may
+///   still be growing. The file is queued again when the wait is over.
+/// - The file is `RUNNING` while a job processes it, and then `DONE` or `FAILED`.
+/// - If the file changes while its job is running, it becomes `OUTDATED`. It is queued again when
+///   the job has ended.
 ///
 /// @param key the key that determines the output's name. If each version has its own output, it
 ///   includes the version's timestamp
@@ -42,8 +40,8 @@ import java.util.function.Consumer;
 /// @param versionOf the file's real key, if each version has its own output
 /// @param producer the job that produced the output
 /// @param quietMillis the end of the quiet time that the file is waiting for
-/// @param seenMillis when `version` was stored or got this name. It distinguishes later moves from
-///   earlier ones once that version no longer exists
+/// @param seenMillis when `version` was stored, or was moved to this name. If that version no
+///   longer exists, this time shows whether a move happened before or after the rule saw it
 /// @param errorInfo the code and details of `reason`, stored from data format 13 on
 record TrackedFile(
     ObjectKey key,

@@ -79,7 +79,9 @@ public final class AccountShares {
         .toList();
   }
 
-  /// Returns the individual files that a caller can read only through shares.
+  /// Returns the individual files that a caller can read only through shares. The result is empty
+  /// if the caller uses a restricted token or access key, which is one that has a `limit` or a
+  /// `policy`.
   public List<FindOperations.Match> sharedSingleFiles(Caller caller, DenyCheck denials) {
     if (caller.limit().isPresent() || caller.policy().isPresent()) {
       return List.of();

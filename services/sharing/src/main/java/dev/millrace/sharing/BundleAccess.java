@@ -26,8 +26,9 @@ import java.util.stream.Stream;
 /// them has its own internal link, called a *member*. This class presents the members as one
 /// folder, and routes each requested path to the member that contains it. Not thread-safe.
 final class BundleAccess implements PublicLinks.OpenLink {
-  /// The members by path within the link, such as `notes.txt` or `mouse-1/scans/`. A path that is
-  /// already taken gets a number, so no member is inside another.
+  /// The members, keyed by their paths within the bundle, such as `notes.txt` or `mouse-1/scans/`.
+  /// If a path is already taken by another member or by a virtual folder, a number is added to it.
+  /// No member is therefore inside another.
   private final NavigableMap<String, LinkAccess> members = new TreeMap<>();
 
   /// The paths of the virtual folders that contain members. Listing one shows only members, even if

@@ -107,8 +107,9 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
     return target.withName(KeyPaths.parent(path) + KeyPaths.name(path));
   }
 
-  /// Adds a number to each duplicate name. The numbered name is stored, so that when one file is
-  /// erased, its name in the bundle never passes to another file.
+  /// Adds a number to each duplicate name. The numbered names are stored instead of being computed
+  /// for each request. Otherwise, erasing one file could cause another file to take over its name
+  /// in the bundle.
   private static List<Target> numbered(List<Target> targets) {
     Set<String> originalNames = targets.stream().map(Target::shownName).collect(Collectors.toSet());
     Map<String, Integer> numbers = new HashMap<>();

@@ -37,8 +37,12 @@ import java.util.stream.Stream;
 /// deleted, restored or erased. It doesn't check permissions. Thread-safe.
 ///
 /// A link points either to a pinned version, or to a name, in which case it serves whatever is
-/// stored under that name. A bundle is a link to several files, stored as a head record and one
-/// member record per file.
+/// stored under that name. A link to a name is *suspended* when its files are deleted, so that it
+/// doesn't serve other files that are later stored there. Its `suspendedOver` field then holds a
+/// digest of the files that it served.
+///
+/// A bundle is a link to several files, stored as a head record and one member record per file. All
+/// of these records share one token, so `secret().id()` is the id of the head.
 public final class FileLinks {
   /// The parts of a link that concern its file.
   ///
@@ -83,7 +87,7 @@ public final class FileLinks {
   }
 
   /// Describes a bucket's active links that serve whatever is stored under a name, grouped by that
-  /// name.
+  /// name. Upload links and links to a pinned version are omitted.
   public Map<KeyScope, List<String>> describeActiveLinks(BucketName bucket, long nowMillis) {
     return describeActiveLinks(bucket, nowMillis, 0);
   }
@@ -197,9 +201,13 @@ public final class FileLinks {
         .orElse(false);
   }
 
-  /// Returns whether a version's file was deleted after it was shared, so that the name now belongs
-  /// to another file. If the same content appears both before and after the delete marker, the file
-  /// was restored.
+  /// Returns whether a pinned version's file was deleted after it was shared. Any newer version
+  /// then belongs to a different file that happens to have the same name.
+  ///
+  /// A deletion doesn't count if it was undone, which is recognized by the same content appearing
+  /// on both sides of the delete marker. For example, with version A shared, the history "A,
+  /// deleted, B" returns true, and "A, deleted, A" returns false. A version that is missing from
+  /// the history counts as deleted.
   ///
   /// @param history the key's versions, newest first
   private static boolean wasDeleted(List<Listed> history, VersionId id, long sharedMillis) {
@@ -221,8 +229,8 @@ public final class FileLinks {
     return true;
   }
 
-  /// Suspends a link to a name before its files are deleted. Fails with `UNSUPPORTED` in a cluster
-  /// whose upgrade isn't finished.
+  /// Suspends a link whose files are about to be deleted. Links to a pinned version are left
+  /// unchanged. Fails with `UNSUPPORTED` in a cluster whose upgrade isn't finished.
   public void suspend(FileLink link) {
     if (link.version().isEmpty() && !link.suspended()) {
       Optional<String> digest = Optional.of(digest(link.scope()));
@@ -258,8 +266,11 @@ public final class FileLinks {
     retarget(link, target -> movedTarget(target, to, target.version()));
   }
 
-  /// Returns the record changes that make a link follow its file. A link to the name of a deleted
-  /// file is suspended, because another file may have the new name.
+  /// Returns the record changes that make a link follow its file.
+  ///
+  /// A deleted file can be moved too, in which case `key.live()` is false. The link is then
+  /// suspended, unless it has a pinned version, because it could otherwise serve a different file
+  /// that has the new name.
   List<RecordChange> changesForMove(FileLink link, MovedKey key) {
     Optional<Row<StoredLink>> row = records.get(StoredLink.KIND, link.id());
     if (row.isEmpty()) {
@@ -277,6 +288,9 @@ public final class FileLinks {
     return index.write(row, link.id(), row.get().value().with(target));
   }
 
+  /// Returns a link's target after a move. The name that visitors see is kept if only the folder
+  /// changes. If the file is renamed, visitors see the new file name, under the same folder path
+  /// within a bundle.
   Target movedTarget(Target before, KeyScope to, Optional<VersionId> version) {
     return new Target(
         to.bucket(),

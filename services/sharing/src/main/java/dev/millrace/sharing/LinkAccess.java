@@ -41,6 +41,9 @@ import org.slf4j.LoggerFactory;
 /// a ZIP archive. `LinkGuard` creates an instance after it has checked the link's token, password
 /// and expiry. This class audits each action, counts downloads against the link's limit, and keeps
 /// names from the store out of error messages. Not thread-safe.
+///
+/// `link.terms().limit()` is the link's download limit, if it has one. `link.uploads()` is present
+/// only for an upload link, which never serves files.
 final class LinkAccess implements PublicLinks.OpenLink {
   private static final Logger LOG = LoggerFactory.getLogger(LinkAccess.class);
   static final int PAGE_ENTRIES = 200;
@@ -58,8 +61,8 @@ final class LinkAccess implements PublicLinks.OpenLink {
   /// if the link has no password.
   private final String pass;
 
-  /// Counts a download that doesn't ask for the whole version. The store counts whole downloads
-  /// itself.
+  /// Adds a range request to the store's download count for a version. The store counts requests
+  /// for a whole version itself. This count is separate from the link's own download count.
   private final Consumer<ObjectInfo> partialDownloadCounter;
 
   LinkAccess(
@@ -215,6 +218,8 @@ final class LinkAccess implements PublicLinks.OpenLink {
     return new Download(object, path, whole.get());
   }
 
+  /// Tells the client how to download a file. The plan either lists chunks to read directly from
+  /// the storage nodes, or has no chunks, in which case this gateway relays the data.
   @Override
   public LinkPlan plan(String path, String name, long from) {
     ObjectRef ref = ref(path);
@@ -232,9 +237,12 @@ final class LinkAccess implements PublicLinks.OpenLink {
   }
 
   /// Returns whether the visitor may receive chunk tokens, with which a client reads directly from
-  /// storage nodes. Those nodes trust a token until it expires. The link is therefore checked after
-  /// the tokens are created, which can take as long as a leader election. Links to several files
-  /// (which have a `role`) never get tokens.
+  /// storage nodes. Those nodes trust a token until it expires, so the link must outlast the
+  /// tokens.
+  ///
+  /// Creating the tokens can take as long as a leader election, and the link may be revoked or
+  /// changed in that time. This check therefore runs afterwards, and reads the link again. Links to
+  /// several files (which have a `role`) never get tokens.
   private boolean mayHaveTokens() {
     return link.role().isEmpty()
         && !link.expired(now() + Grants.VISITOR_LIFETIME.toMillis())
@@ -304,7 +312,8 @@ final class LinkAccess implements PublicLinks.OpenLink {
           try {
             links.store(row, admission.usage());
           } catch (MillraceException e) {
-            // Don't fail a download over a count that enforces no limit.
+            // If the disk is too full to store the count, allow the download anyway, unless the
+            // link has a download limit to enforce.
             if (e.code() != ErrorCode.DISK_FULL || row.value().terms().limit().isPresent()) {
               throw e;
             }
@@ -313,8 +322,9 @@ final class LinkAccess implements PublicLinks.OpenLink {
         });
   }
 
-  /// Records that a request has ended, and refunds the bytes that were charged to its download but
-  /// not sent.
+  /// Records that a request has ended. Each download has a byte budget for resuming, and a
+  /// request's full length is charged to it in advance (see `LinkUsage`). This refunds the bytes
+  /// that were not sent.
   private void refundUnsentBytes(long downloadNumber, long unsentBytes) {
     try {
       var _ =
@@ -352,7 +362,10 @@ final class LinkAccess implements PublicLinks.OpenLink {
     links.parts().audit().record(visitor, action, id + " " + place);
   }
 
-  /// A range of a version, which is counted as a download when it is sent.
+  /// A range of a version, which is counted against the link when it is sent.
+  ///
+  /// If the link has no download limit, a request counts as a new download only if it starts at the
+  /// first byte. With a limit, `LinkUsage` decides whether the request resumes an earlier download.
   private final class Download implements OpenObject {
     private final OpenObject object;
     private final String path;

@@ -45,6 +45,8 @@ public final class LinkGuard implements PublicLinks {
     this.partialDownloadCounter = partialDownloadCounter;
   }
 
+  /// Opens a public link by its token. A link with a `recipient` is a share with one account, which
+  /// only `openReceived` can open.
   @Override
   public OpenLink open(String tokenText, Visitor visitor) {
     var token = new LinkToken(tokenText);

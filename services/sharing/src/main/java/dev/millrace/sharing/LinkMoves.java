@@ -70,6 +70,8 @@ public final class LinkMoves implements MoveParticipant {
     return effects;
   }
 
+  /// Whether a file and its link stay in place because the new name is taken, and the move is set
+  /// to skip such files.
   private boolean staysWithSkippedFile(Move move, KeyScope to) {
     return move.skips() && !to.folder() && versions.currentVersions(to).findAny().isPresent();
   }
@@ -92,6 +94,8 @@ public final class LinkMoves implements MoveParticipant {
     }
   }
 
+  /// Predicts what happens to a link whose file or folder moves to `to`. A destination is *vacant*
+  /// if it contains no files, not even deleted ones.
   private Change change(Move move, StoredLink link, KeyScope to) {
     String id = link.secret().id();
     if (to.folder() && !versions.isVacant(to)) {
@@ -126,8 +130,9 @@ public final class LinkMoves implements MoveParticipant {
     return new Effect(Effect.LINK, outcome, "The " + link.label() + " " + what + ".");
   }
 
-  /// Describes the links that don't move, but that gain or lose access to the moved files. Folder
-  /// shares count as their recipients' permissions, and are reported with those.
+  /// Describes the links that stay where they are, but that gain or lose access to the moved files.
+  /// Upload links and links to a pinned version are not affected. Folders shared with an account
+  /// are omitted too, because they are reported as changes to that account's permissions.
   private List<Effect> changesOfAccess(Move move) {
     List<KeyScope> ancestorFolders =
         Stream.concat(move.sources().stream(), move.targets().stream())
@@ -169,8 +174,8 @@ public final class LinkMoves implements MoveParticipant {
                 .isPresent());
   }
 
-  /// Moves or suspends the links to folders. A link to a file that has no versions is handled here
-  /// too, because there is no key for it to move with.
+  /// Moves or suspends the links to folders, before the first file moves. A link to a file that no
+  /// longer has any versions is handled here too, because no file will be moved from its name.
   @Override
   public void begin(Move move) {
     for (FileLink link : fileLinks.within(move.sources())) {

@@ -5,16 +5,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The download count of one link, and the downloads that can still be resumed. Immutable.
+/// The download count of one link, and the downloads that can still be resumed. It lets a visitor
+/// resume an interrupted download without using up another of the link's downloads. Immutable.
 ///
 /// A request that starts at the first byte is a new download. Any other request resumes the latest
-/// download of the same version from the same address, provided that its byte budget isn't used up.
-/// Otherwise it is a new download too.
+/// download of the same version from the same address, provided that the request fits into that
+/// download's *byte budget*. Otherwise it is a new download too.
 ///
-/// A download's budget is just under twice the file's size, because bytes that were sent may not
-/// have arrived. Once the whole file has been sent, only the amount that may have been in flight
-/// can be fetched again. Range requests therefore never yield a second complete copy. A request's
-/// bytes are charged before they are sent, and unsent bytes are refunded.
+/// The budget starts at one byte less than twice the file's size, because bytes that were sent may
+/// not have arrived. Once the whole file has been sent, the budget shrinks to the file's size plus
+/// the amount that may still have been in flight. Range requests therefore never yield a second
+/// complete copy.
+///
+/// A request's bytes are charged to the budget before they are sent, and unsent bytes are refunded.
+/// For example, a 100 MB download that breaks off after 60 MB is charged 60 MB, which leaves almost
+/// 140 MB for resuming.
 ///
 /// @param resumable the resumable downloads, oldest first
 record LinkUsage(long downloads, List<Download> resumable) {
@@ -28,8 +33,8 @@ record LinkUsage(long downloads, List<Download> resumable) {
   /// An upper bound for the data in the socket buffers at both ends.
   private static final long IN_FLIGHT_BYTES = 16 << 20;
 
-  /// The amount that a resuming client is assumed to have received already: about one packet. If
-  /// half of the file is less than this, half of the file is assumed instead.
+  /// How much of a completely sent file the client is assumed to have received at the least: about
+  /// one packet. If the file is smaller than twice this size, half of the file is assumed instead.
   private static final long MIN_RECEIVED_BYTES = 1024;
 
   /// One download, which may consist of several range requests.

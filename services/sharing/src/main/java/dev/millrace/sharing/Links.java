@@ -58,9 +58,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Implements the operations that create, list, change and revoke links. A link is a public
-/// download link, an upload link, or a share with one account. A bundle is a link to several files,
-/// stored as a head record and one member record per file. Thread-safe. See decision 44.
+/// Implements the operations that create, list, change and revoke links. Thread-safe. See decision
+/// 44.
+///
+/// There are three kinds of link. A `StoredLink` with a `recipient` is a share with one account,
+/// one with `uploads` is an upload link, and any other is a public download link. A *bundle* is a
+/// download link to several files, stored as a head record and one member record per file.
+///
+/// A link's *terms* are its expiry, download limit and password. In requests, a lifetime or limit
+/// of 0 means unlimited, and an empty password means none.
 public final class Links {
   private static final int PAGE_LINKS = 100;
   private static final int SEARCHED_LINKS = 200;
@@ -228,6 +234,7 @@ public final class Links {
 
   /// An upload link that has run out of space.
   ///
+  /// @param refusedMillis when the link last rejected a file for lack of space
   /// @param byQuota whether a quota allows less than the link's own limits
   public record FullLink(Link link, Optional<Long> refusedMillis, boolean byQuota) {}
 
@@ -349,6 +356,11 @@ public final class Links {
     }
   }
 
+  /// Checks that a target exists and may be shared. Of the system buckets, only the bucket of job
+  /// results can be shared.
+  ///
+  /// @param mayBeEmpty whether a folder without files is acceptable, as it is for upload links and
+  ///   shares with an account. Such links are never allowed in a system bucket
   void requireExisting(Target target, boolean mayBeEmpty) {
     BucketName bucket = target.bucket();
     if (bucket.system() && (mayBeEmpty || !bucket.equals(BucketName.RESULTS))) {
@@ -443,6 +455,7 @@ public final class Links {
         });
   }
 
+  /// Revokes a link. Its creator and administrators may do so, and so may the recipient of a share.
   void revoke(Caller caller, String id) {
     StoredLink link =
         find(id)
@@ -463,6 +476,9 @@ public final class Links {
                     .formatted(Text.printable(id))));
   }
 
+  /// Converts a link record to its API form. The URL contains the secret token, so it is included
+  /// only for the link's creator, and only if they aren't using a restricted credential
+  /// (`caller.limit()`). A share with an account has no URL.
   Link view(Caller caller, Row<StoredLink> row) {
     StoredLink link = row.value();
     Target target = link.target();

@@ -77,7 +77,8 @@ record UploadLink(
         Optional.of(new Allowance(request.mostFiles(), request.mostBytes(), 0, 0)));
   }
 
-  /// Lowers the limits of a link to what the quotas still allow.
+  /// Returns a link's allowance with its limits lowered to what the storage quotas still permit.
+  /// The amounts already used stay the same.
   static Allowance withinQuota(Catalog catalog, StoredLink.Target target, Allowance linkAllowance) {
     StorageUse remainingQuota = QuotaCheck.remainingQuota(catalog, target.bucket());
     return new Allowance(
@@ -170,8 +171,9 @@ record UploadLink(
           LinkErrors.hidingNames(
               () -> links.parts().files().put(put, new SequenceInputStream(body, end)));
     } catch (MillraceException e) {
-      // Refund the charge unless the file may have been stored: a commit that got no response may
-      // still have been executed.
+      // Refund the charge unless the file may have been stored. `linkRechecked` shows that the
+      // whole body was read, so the commit may have been sent. A commit that then got no response
+      // may still have been executed.
       if (!end.linkRechecked || !e.code().isOutage()) {
         var _ = LinkErrors.hidingNames(() -> charge(-1, -sizeBytes));
       }
@@ -213,10 +215,12 @@ record UploadLink(
     return BAD_NAME.matcher(name).find() || name.getBytes(UTF_8).length > NAME_BYTES;
   }
 
-  /// Returns the folder to store a file in. If its outermost folder already exists and wasn't
-  /// created by this upload, a number is added to the name. A visitor therefore never adds to an
-  /// existing folder, which may have its own readers and rules.
+  /// Returns the folder to store a file in, and reserves the name of its outermost folder for this
+  /// upload. If that folder already exists and wasn't created by this upload, a number is added to
+  /// its name. A visitor therefore never adds to an existing folder, which may have its own readers
+  /// and rules.
   ///
+  /// @param folder the folder that the visitor asked for, relative to the link's folder
   /// @param upload identifies the upload by its sender and batch
   private String claimFolder(String folder, String upload) {
     if (folder.isEmpty()) {
@@ -244,6 +248,8 @@ record UploadLink(
     }
   }
 
+  /// Changes the link's record of its recent visitors and their folders, which `StoredLink` calls
+  /// `arrivals`, and returns the new record.
   private UploadVisitors updateArrivals(UnaryOperator<UploadVisitors> change) {
     return links.update(
         id,
@@ -271,6 +277,8 @@ record UploadLink(
     }
   }
 
+  /// Adds to the files and bytes that the link has used, or fails if that would exceed its
+  /// allowance. Negative amounts are a refund.
   private StoredLink charge(int files, long bytes) {
     return links.update(
         id,

@@ -71,6 +71,7 @@ public final class OpenIdProvider {
 
   /// The result of a token refresh.
   ///
+  /// @param refused whether the provider rejected the refresh token
   /// @param person empty if the provider sent no claims
   public record RefreshResult(boolean refused, Optional<OpenIdPerson> person) {}
 
@@ -131,12 +132,13 @@ public final class OpenIdProvider {
     verifyClientCredentials(redirectUri);
   }
 
-  /// Tests the client's credentials by redeeming a made-up authorization code. Providers check the
-  /// client before the code, so `invalid_grant` shows that the client was accepted.
+  /// Tests the client's credentials by redeeming a made-up authorization code. Providers usually
+  /// check the client before the code, so `invalid_grant` shows that the client was accepted.
   ///
   /// An error such as `invalid_request` could refer to either the client or the code. In that case,
-  /// control requests are sent with a made-up refresh token and with a wrong secret. If either gets
-  /// a different error, the first error is taken to be about the code. See `docs/design/access.md`.
+  /// up to two *control requests* are sent for comparison: one with a made-up refresh token, and
+  /// one with a wrong client secret. If either gets a different error, the first error is taken to
+  /// be about the code, and the client counts as accepted. See `docs/design/access.md`.
   private void verifyClientCredentials(String redirectUri) {
     Map<String, String> form = codeForm(DUMMY_VALUE, redirectUri, DUMMY_VALUE);
     Response response = post(TOKEN_ENDPOINT, form);
@@ -224,9 +226,11 @@ public final class OpenIdProvider {
     return new Grant(person, outlivesSession ? refreshToken : Optional.empty());
   }
 
-  /// Uses a refresh token to ask whether the provider still accepts its user.
+  /// Uses a refresh token to ask whether the provider still accepts its user. A rejection counts
+  /// only after the client's own credentials have been verified, so that a wrong client secret
+  /// isn't mistaken for a rejected user.
   ///
-  /// @param redirectUri as for [#check]
+  /// @param redirectUri a redirect URI that is registered for this client
   /// @param onNewToken receives the replacement token, before anything else can fail
   public RefreshResult refresh(String token, String redirectUri, Consumer<String> onNewToken) {
     Response reply = post(TOKEN_ENDPOINT, refreshForm(token));
@@ -247,11 +251,13 @@ public final class OpenIdProvider {
             .map(it -> person(withUserInfo(idToken(it), it))));
   }
 
-  /// Whether an ambiguous error is about the refresh token, rather than a wrong or missing client
-  /// secret. A confidential client repeats the request with a wrong secret, and expects a different
-  /// error. A client without a secret sends a made-up token, and expects the same error.
-  /// `verifyClientCredentials` alone can't decide this at a provider that checks the code before
-  /// the client.
+  /// Whether an ambiguous error is about the refresh token, rather than about a wrong or missing
+  /// client secret. `verifyClientCredentials` alone can't decide this at a provider that checks the
+  /// code before the client.
+  ///
+  /// If Millrace has a client secret, it repeats the request with a wrong secret. A different error
+  /// then shows that the real secret was accepted. If it has no secret, it sends a made-up token
+  /// instead. The same error then shows that the provider treats the real token as invalid too.
   private boolean isAboutToken(Response reply, String token) {
     return settings.has(SignInKey.OIDC_CLIENT_SECRET)
         ? differs(reply, post(TOKEN_ENDPOINT, refreshForm(token), DUMMY_VALUE))

@@ -147,8 +147,9 @@ public final class OpenVolumes implements VolumeLeases {
           .toList();
     }
 
-    /// Whether the volume's chunks are on an absent disk. Opening the volume would then create it
-    /// afresh on another disk.
+    /// Whether the volume's chunks are on an absent disk, which is inferred when the catalog lists
+    /// chunks in the volume but a member doesn't hold it. Such a volume must not be opened, because
+    /// that would create it again, empty, on another disk.
     private boolean isOnAbsentDisk(Volume volume) {
       return volume.members().stream()
               .map(nodes::get)

@@ -6,8 +6,8 @@
 /// `MemberRegistry` and the `member` package.
 ///
 /// It also contains the volume allocation for a standalone node. A writer asks `OpenVolumes` for a
-/// lease, which takes a volume from a `VolumePool`, or creates one on the nodes that
-/// `VolumePlacement` chooses.
+/// lease on a volume. `OpenVolumes` takes the volume from a `VolumePool`, or creates one on the
+/// nodes that `VolumePlacement` chooses.
 @NullMarked
 package dev.millrace.cluster;
 

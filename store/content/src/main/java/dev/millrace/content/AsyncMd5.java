@@ -38,7 +38,7 @@ final class AsyncMd5 {
   /// A range of a buffer that is waiting to be digested.
   ///
   /// @param after runs when the step is done, on the MD5 thread
-  @SuppressWarnings("ArrayRecordComponent") // bulk bytes, lent; never compared
+  @SuppressWarnings("ArrayRecordComponent") // bulk bytes in a borrowed buffer; never compared
   private record Step(byte[] buffer, int from, int to, Runnable after) {}
 
   private final Executor executor;

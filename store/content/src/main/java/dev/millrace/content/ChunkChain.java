@@ -18,13 +18,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Sends one large chunk to all members of a volume by chain replication, so that each machine
-/// sends it only once. The first member gets the frames from the writer, and each later member gets
-/// them from its predecessor. The shards of a stripe all differ, so they all come directly from the
-/// writer. Not thread-safe.
+/// Sends one large chunk to all members of a volume (the nodes that store it) by chain replication,
+/// so that each machine sends it only once. The first member gets the chunk's encrypted frames from
+/// the writer, and each later member gets them from its predecessor. Erasure-coded shards all
+/// differ, so they always come directly from the writer. Not thread-safe.
 ///
-/// There are up to three rounds, and a member that declines the chunk is asked again in the next
-/// round. The chunk is sent:
+/// A member may *decline* the chunk, for example because the data stalled or it has no spare
+/// memory. That isn't a failure, and the member is asked again in the next round. There are up to
+/// three rounds, in which the chunk is sent:
 ///
 /// 1. along a chain while the writer is still receiving it (skipped if the chunk is already
 ///    complete);
@@ -67,10 +68,13 @@ final class ChunkChain {
     return order.stream().filter(this::stillNeedsChunk).map(ChunkChain::declined).toList();
   }
 
-  /// Returns the order of the chain: the writer's own machine first, and slow members last. The
-  /// others follow a ring that starts after the writer and is the same for all writers, so that all
-  /// network links are loaded evenly. A writer that isn't on a member's machine starts with each
-  /// member in turn.
+  /// Returns the order of the chain. A member on the writer's own machine comes first, and slow
+  /// members come last.
+  ///
+  /// The other members follow in the order of their node ids, wrapping around like a ring. All
+  /// writers use the same ring, so that the network links are loaded evenly. For example, with
+  /// members A, B and C, a writer on B's machine uses B, C, A. A writer that isn't on any member's
+  /// machine starts at a different member for each chunk.
   private List<NodeId> order() {
     List<NodeId> ring = new ArrayList<>(volume.members());
     Collections.sort(ring);
@@ -96,8 +100,9 @@ final class ChunkChain {
 
   private List<MemberFailure> sendRound(List<NodeId> order, boolean chained) {
     List<NodeId> pendingMembers = order.stream().filter(this::stillNeedsChunk).toList();
-    // `sources[i]` is the node from which member i gets the chunk: the nearest earlier member that
-    // accepted it. The list has one extra element, which the last member completes.
+    // `sources[i]` supplies the node from which pending member i gets the chunk. That is the
+    // nearest earlier member that accepted the chunk, or empty for the writer. Each member
+    // completes the next element, so the list has one extra element for the last member.
     List<CompletableFuture<Optional<NodeId>>> sources = new ArrayList<>();
     sources.add(
         CompletableFuture.completedFuture(
@@ -136,6 +141,10 @@ final class ChunkChain {
     return failures;
   }
 
+  /// Streams the chunk to one member. Once the member accepts it, `nextSource` is completed with
+  /// that member, so that the next one can read from it. A member that answers `UNSUPPORTED`
+  /// accepts only complete chunks, so the chain bypasses it, and the writer sends it the whole
+  /// chunk directly.
   private Outcome put(
       NodeId member, Optional<NodeId> source, CompletableFuture<Optional<NodeId>> nextSource) {
     OutgoingChunk.Part part = chunk.part(volume, volume.members().indexOf(member));

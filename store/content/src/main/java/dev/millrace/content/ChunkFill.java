@@ -50,6 +50,8 @@ final class ChunkFill {
     return readyFrames == frames;
   }
 
+  /// Whether the chunk is incomplete, and has been abandoned or has received no new frames for
+  /// `STALL_TIMEOUT`. `Clock.stretch` lengthens that timeout while this machine is overloaded.
   synchronized boolean isStalled() {
     return !isComplete()
         && (abandoned

@@ -42,8 +42,11 @@ import org.slf4j.LoggerFactory;
 
 /// Applies a bucket's new storage policy to chunks whose volume can't be converted as a whole,
 /// because another bucket needs it unchanged. Each chunk is rewritten under its bucket's policy and
-/// read back, and then one catalog command points its versions to the new chunk. The leader runs
-/// this, and there is no state for a new leader to resume. Not thread-safe. See decision 58.
+/// read back. One catalog command then updates the versions to refer to the new chunks. An *extent*
+/// is a version's reference to one chunk.
+///
+/// The leader runs this. It stores no progress, so a new leader simply searches again. Not
+/// thread-safe. See decision 58.
 public final class ChunkRewriter {
 
   private static final Logger LOG = LoggerFactory.getLogger(ChunkRewriter.class);
@@ -142,9 +145,12 @@ public final class ChunkRewriter {
     }
   }
 
+  /// Scans all versions, and groups those that have chunks to rewrite. It uses the
+  /// `VersionsToRewrap` query only as a way to list every version.
   private Map<Group, List<ObjectRef>> search(Map<VolumeId, Set<StoragePolicy>> volumes) {
-    // Skip the system buckets. An upload builds its file from the chunk lists of its parts as it
-    // read them earlier, so those chunks must not be replaced.
+    // Skip the system buckets, which hold the parts of unfinished uploads. An upload builds its
+    // file from chunk lists that it read earlier, so those chunks must not be replaced in the
+    // meantime.
     Map<BucketName, StoragePolicy> policies =
         CatalogQuery.ListBuckets.all(catalog::query)
             .filter(bucket -> !bucket.name().system())

@@ -47,7 +47,8 @@ final class ChunkSender {
     ChunkWriteRetries write = new ChunkWriteRetries(plainBytes);
     while (true) {
       // Avoid slow nodes only while no node has failed. The leader avoids either all the listed
-      // nodes or none, so listing both could make it choose a failed node again.
+      // nodes or none. If the list contained both slow and failed nodes, the leader might be unable
+      // to avoid them all, and choose a failed node again.
       Set<NodeId> avoid =
           write.nodesToAvoid().isEmpty() && plainBytes > ReplicaWriter.MAX_DIRECT_BYTES
               ? replicaWriter.latencies().slowMembers(Clock.system().nanoTime())

@@ -23,8 +23,8 @@ final class ChunkWriteRetries {
   private static final int MAX_FULL_VOLUMES = 40;
 
   /// The number of retries after the writer's lease on a volume turns out to be outdated
-  /// (`STALE_EPOCH`). A change to the volume isn't a fault, so it doesn't count toward the time
-  /// limit. With their pauses, these retries last about 20 seconds.
+  /// (`STALE_EPOCH`). That only means that the volume has changed, so these retries don't count
+  /// toward the write's time limit. With their pauses, they last about 20 seconds.
   private static final int MAX_STALE_LEASES = 40;
 
   private final RetryPolicy retries;

@@ -16,9 +16,11 @@ import java.util.Optional;
 /// Adds a version or a delete marker only if the key's current version is the expected one.
 ///
 /// The catalog normally does this atomically in one command, but a cluster has that command only
-/// after its upgrade to data format 8. Until then, the new version is added, and destroyed again if
-/// it turns out to have superseded an unexpected version. The unexpected version is then hidden
-/// briefly. If this process dies at that moment, it stays hidden until a user restores it.
+/// after its upgrade to data format 8. Until then, this class adds the new version, and then checks
+/// which version precedes it. If another writer got in between, the new version is destroyed again.
+///
+/// In that case, the other writer's version is hidden briefly. If this process dies at that moment,
+/// it stays hidden until a user restores it.
 final class ConditionalVersions {
   private ConditionalVersions() {}
 

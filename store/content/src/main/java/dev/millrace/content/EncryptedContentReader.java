@@ -25,13 +25,16 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and decrypts a version's content. Content consists of chunks (extents), which are
-/// encrypted in fixed-size frames. It is fetched in *pieces* of up to eight frames.
+/// encrypted in *frames* of 128 KiB. It is fetched in *pieces* of up to eight frames. Very small
+/// content is *inline* instead: it is stored in the catalog.
 ///
-/// When writing to a sink, it starts to read ahead once a fetch turns out to be slow, because of a
-/// disk or the network. A long transfer reads ahead from the start. While memory is plentiful, the
-/// thread that fetches a piece also decrypts it, so the transfer uses several cores. A short
-/// transfer from the page cache stays on the caller's thread, because switching threads would cost
-/// more than it saves.
+/// `transferTo` writes the content to an output stream, the *sink*, and may read ahead on other
+/// threads. A long transfer reads ahead from the start. A short one starts on the caller's thread,
+/// because for data in the page cache, switching threads would cost more than it saves. It begins
+/// to read ahead once a fetch turns out to be slow, because of a disk or the network.
+///
+/// While memory is plentiful, the thread that fetches a piece also decrypts it, so the transfer
+/// uses several cores.
 final class EncryptedContentReader implements ContentReader {
   /// A fetch that takes this long turns on read-ahead. Reading 1 MiB from the page cache takes
   /// about a third of this time.
@@ -39,9 +42,9 @@ final class EncryptedContentReader implements ContentReader {
 
   private static final long LONG_TRANSFER_BYTES = Limits.CHUNK_BYTES;
 
-  /// The read size for a local disk. Two frames stay in the CPU cache all the way from the disk
-  /// read to the caller. A read through another thread or the network has more overhead than that
-  /// saves, so it uses eight frames.
+  /// The read size for a local disk. It is small, so that the data stays in the CPU cache all the
+  /// way from the disk read to the caller. Reads through another thread or the network use eight
+  /// frames instead, because their overhead per read outweighs that benefit.
   private static final int DIRECT_STEP_BYTES = 2 * Limits.FRAME_BYTES;
 
   /// The number of pieces that are held at once when reading from a local disk.
@@ -73,7 +76,8 @@ final class EncryptedContentReader implements ContentReader {
   private byte @Nullable [] frame;
 
   /// The range of the content that the last read left in [#frame]. A caller that searches the
-  /// content makes several reads within one frame, which then has to be fetched only once.
+  /// content makes several small reads within one frame, and this cache lets it fetch the frame
+  /// only once.
   private long cachedFrameFrom;
 
   private long cachedFrameTo;

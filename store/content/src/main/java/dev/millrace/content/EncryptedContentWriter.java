@@ -22,31 +22,37 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// Splits a stream into chunks, and encrypts and sends each chunk while the next is being filled.
+/// Splits a stream into chunks, and encrypts and sends each chunk while the next is being filled. A
+/// chunk is encrypted in *frames* of 128 KiB.
 ///
-/// ```
-/// caller           write → buffer ──full, and more comes──▶ dispatch
-/// MD5 thread                └─ a MiB at a time ─▶ digested ─┐
-/// thread per chunk                                          └▶ encrypt in place → all members
-/// ```
+/// Three kinds of thread work on a chunk's buffer in turn:
+///
+/// - The caller fills the buffer. When the buffer is full and more data arrives, the chunk is
+///   *dispatched*.
+///
+/// - An MD5 thread digests the plaintext, 1 MiB at a time, and marks the frames as ready.
+///
+/// - A thread for each chunk encrypts the ready frames in place, and sends them to all members of
+///   the volume.
 ///
 /// The last chunk is held back until [#finish], because its header must mark it as the last. A
-/// buffer is replaced by a larger one as data arrives. If memory is short, the chunk is sent at its
-/// current size instead, so that no writer waits for memory while holding some.
+/// buffer is replaced by a larger one as data arrives: `MEDIUM` holds 1 MiB, and `LARGE` a whole 8
+/// MiB chunk. If memory is short, the chunk is sent at its current size instead, so that no writer
+/// waits for memory while holding some.
 ///
 /// In a cluster, a chunk whose length is known from [#expect] can be sent *early*: its frames are
 /// sent while later frames are still arriving, and only its last frame is held back.
 final class EncryptedContentWriter implements ContentWriter {
   private static final int DIGEST_STEP_BYTES = 1 << 20;
 
-  /// A stream up to this length is split into 1 MiB chunks if there is no capacity for a large
-  /// early chunk. Otherwise, the network would be idle for much of the transfer.
+  /// If a large early chunk isn't possible, a stream up to this length is sent as early chunks of 1
+  /// MiB instead. Otherwise, the network would be idle for much of such a short transfer.
   private static final long SHORT_STREAM_BYTES = 2L * Limits.CHUNK_BYTES;
 
   /// The resources that all writers of a store share.
   ///
-  /// @param earlyFrames limits the total frames of the early chunks over 1 MiB that are being
-  ///   filled
+  /// @param earlyFrames limits how many large early chunks are being filled at once. An early chunk
+  ///   over 1 MiB needs one permit for each frame of its buffer
   record Parts(
       BufferPool pool,
       IdSource ids,
@@ -70,7 +76,10 @@ final class EncryptedContentWriter implements ContentWriter {
 
   private byte @Nullable [] buffer;
   private @Nullable EarlyChunk earlyChunk;
+
+  /// The stream's length as given to `expect`, or 0 if it is unknown.
   private long expectedBytes;
+
   private int filledBytes;
   private int digestedBytes;
   private int dispatchedChunks;
@@ -214,8 +223,9 @@ final class EncryptedContentWriter implements ContentWriter {
     return release;
   }
 
-  /// Acquires the next buffer. It waits for this stream's own chunks to be stored if that frees a
-  /// large buffer, and accepts a smaller one if other streams hold the memory.
+  /// Acquires the buffer for the next chunk. If no large buffer is available, this waits for the
+  /// stream's own chunks to be stored, which frees their buffers. If there is still none, other
+  /// streams hold the memory, and the pool may return a smaller buffer.
   private byte[] nextBuffer() {
     while (true) {
       Optional<byte[]> large = parts.pool().tryAcquire(Size.LARGE);
@@ -228,8 +238,8 @@ final class EncryptedContentWriter implements ContentWriter {
     }
   }
 
-  /// Digests the bytes written since the last step, but only in a buffer that won't be replaced by
-  /// a larger one.
+  /// Starts to digest new bytes before their chunk is dispatched. This is done only for an early
+  /// chunk or a `LARGE` buffer, because any other buffer may still be replaced by a larger one.
   private void digestAhead(byte[] target) {
     if (earlyChunk != null) {
       ChunkFill fill = earlyChunk.sized().fill();
@@ -254,6 +264,9 @@ final class EncryptedContentWriter implements ContentWriter {
     digestedBytes = to;
   }
 
+  /// Hands a filled buffer over to be digested and sent. `lastExtent` says whether this is the
+  /// writer's last chunk. `lastPiece` says whether the whole version ends with it, because several
+  /// writers may each store one *piece* of a version.
   private void dispatch(byte[] full, boolean lastExtent, boolean lastPiece) {
     var position =
         new ChunkPosition(dispatchedChunks, sentBytes, filledBytes, lastExtent, lastPiece);

@@ -47,8 +47,8 @@ public record ErasedListFile(Catalog catalog, ContentStore content, IdSource ids
     if (uncopiedFlag.isEmpty()) {
       return;
     }
-    // List the old versions first. Only those that existed before the list is read are sure to
-    // contain nothing that the new version lacks.
+    // List the file's old versions before reading the erasures. Only a version that already existed
+    // then is sure to contain nothing that the new version lacks, and so may be destroyed.
     List<Listed> replaced = versions();
     write(ErasedList.read(catalog));
     replaced.forEach(old ->

@@ -38,9 +38,13 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Creates read and write plans on a gateway, which let a client transfer data directly to and from
 /// the storage nodes. Thread-safe.
 ///
-/// The gateway chooses the chunk ids and builds the manifest, so a client can neither reference nor
-/// free another version's chunks. The gateway trusts the client's claim that the chunks were
-/// stored.
+/// A plan contains the file's data key, and a *pass* (a short-lived access token) for each storage
+/// node that the client needs. There are no plans for erasure-coded (`striped`) volumes, or when
+/// `cluster.data-tls` admits only cluster members to the storage nodes.
+///
+/// The gateway chooses the chunk ids and builds the manifest (the file's chunk list), so a client
+/// can neither reference nor free another version's chunks. The gateway trusts the client's claim
+/// that the chunks were stored.
 public final class GatewayPlans implements Plans {
   /// The maximum number of open write plans. Beyond it, the least recently used plan is forgotten,
   /// and the garbage collector later frees its chunks.
@@ -104,8 +108,8 @@ public final class GatewayPlans implements Plans {
         files.countIfFullDownload(version, range);
         return new Plans.Opened.Planned(plan);
       } catch (MillraceException e) {
-        // No new tokens are issued without a leader, but this gateway may already have the tokens
-        // it needs to relay the bytes.
+        // A plan needs new access tokens, which can't be issued without a leader. Fall back to
+        // relaying the bytes, for which this gateway may already have tokens.
         if (!DirectFiles.gatewayMayHelp(e)) {
           throw e;
         }

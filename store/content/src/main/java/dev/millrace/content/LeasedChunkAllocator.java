@@ -60,7 +60,8 @@ final class LeasedChunkAllocator implements ChunkAllocator {
 
   private volatile @Nullable Bucket cachedBucket;
 
-  /// The Raft log's time when the first lease was granted. Only leases in a cluster have this time.
+  /// The time on the catalog's Raft log at which this writer's first lease was granted. It is empty
+  /// on a standalone node, so its presence also means that this is a cluster.
   private volatile OptionalLong leasedMillis = OptionalLong.empty();
 
   @GuardedBy("this")

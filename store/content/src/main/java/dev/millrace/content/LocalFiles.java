@@ -227,8 +227,9 @@ public final class LocalFiles implements Files {
     return requireStored(ref, catalog.query(new CatalogQuery.GetVersion(ref)));
   }
 
-  /// Looks up a version for reading, together with the catalog records of its volumes. Any records
-  /// that the catalog's response omits are fetched by paging through the volume list.
+  /// Looks up a version for reading, together with the catalog records of the volumes that hold its
+  /// chunks. The catalog's response may leave out some of those records, and lists them as
+  /// `absent()`. They are fetched by paging through the volume list.
   LocatedVersion locate(ObjectRef ref) {
     LocatedVersion located = catalog.query(new CatalogQuery.LocateVersion(ref));
     List<Volume> volumes = new ArrayList<>(located.volumes());
@@ -290,7 +291,9 @@ public final class LocalFiles implements Files {
     return open(version, located.volumes(), range);
   }
 
-  /// Locates a version, even a destroyed one that is retained for its readers.
+  /// Locates a version. If it has been destroyed, this method falls back to the description that
+  /// the content store retains so that readers can finish their downloads. An erased version is
+  /// never returned.
   LocatedVersion locateOrRetained(ObjectRef ref) {
     try {
       return locate(ref);

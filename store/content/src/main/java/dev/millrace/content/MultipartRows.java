@@ -38,10 +38,13 @@ import org.slf4j.LoggerFactory;
 
 /// Stores the state of unfinished multipart uploads in the catalog. Thread-safe. See decision 40.
 ///
+/// Each upload has the entries below. The *head* is an empty version that is stored like a part
+/// with the number 0.
+///
 /// | entry | key | contents |
 /// |---|---|---|
 /// | a general record | `BUCKET-ID/KEY`, NUL, `ID` | the future version's details; used for listings |
-/// | the *head*, a version in `.uploads` | `multipart/ID/00000` | the data key and metadata |
+/// | the head, a version in `.uploads` | `multipart/ID/00000` | the data key and metadata |
 /// | each part, also a version in `.uploads` | `multipart/ID/NUMBER` | the part's chunks |
 ///
 /// The record and the head are committed together. A part's commit requires only that the head
@@ -71,8 +74,9 @@ public final class MultipartRows {
   record Upload(long bucketId, ObjectKey key, VersionId id, Stored head) {}
 
   Upload begin(long bucketId, ObjectKey key, VersionId id, Stored head) {
-    // The details go into the record rather than the head, because the catalog would drop their
-    // object lock in `.uploads`, which doesn't have locking enabled.
+    // Store the version's details in the record rather than in the head. The details may include an
+    // object lock, which the catalog would drop from the head because `.uploads` doesn't have
+    // locking enabled.
     Bytes details = Bytes.copyOf(RowCodec.write(head.details()));
     var begin =
         new CatalogCommand.WithRecords<>(

@@ -71,10 +71,12 @@ record OpenMultipart(
     }
   }
 
-  /// Returns the file name to record in the headers of a part's chunks, from which `catalog
-  /// rebuild` recovers files if the catalog is lost. When a part is written, it isn't known whether
-  /// it is the last or will be used at all. Each part is therefore recovered as a separate file,
-  /// which avoids recovering a truncated file.
+  /// Returns the file name to record in the headers of a part's chunks. If the catalog is lost,
+  /// `catalog rebuild` recovers files from those headers.
+  ///
+  /// Each part gets its own name, and so is recovered as a separate file. When a part is written,
+  /// it isn't known whether it is the last one, or will be used at all. Recovering the parts under
+  /// the upload's key could therefore produce a truncated file.
   private ObjectKey recoveryName(int number) {
     String key = upload.key().value();
     int end =

@@ -34,13 +34,15 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Serves share link downloads on a cluster's gateway, spreading the load of popular files. Each
-/// download is reported to the leader, which has additional nodes cache parts of frequently
-/// requested files, and responds with the locations of those parts (the *spread*). A download never
-/// fails because the leader doesn't respond.
+/// Serves share link downloads on a cluster's gateway, spreading the load of popular files.
+/// Thread-safe.
+///
+/// Each download is reported to the leader. If a file is requested often, the leader tells
+/// additional nodes to cache parts of it. The leader's response, called the *spread*, lists where
+/// those parts are cached. A download never fails because the leader doesn't respond.
 ///
 /// `plan` lets a link's visitor read chunks directly from the nodes, by listing their locations,
-/// keys and access tokens. Thread-safe.
+/// keys and access tokens (*passes*).
 public final class PopularReads implements SharedReads {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 

@@ -93,8 +93,8 @@ final class StripeRead {
       return false;
     }
     boolean accepted = tryDecrypt();
-    // If authentication failed, some shard is wrong despite valid checksums. Leave out each in
-    // turn.
+    // If decryption failed its authentication check, some shard is wrong despite valid checksums.
+    // Try again, leaving out each shard in turn.
     for (int suspect = 0; !accepted && suspect < volume.members().size(); suspect++) {
       accepted = fetch(volume, suspect) && tryDecrypt();
     }
@@ -114,9 +114,10 @@ final class StripeRead {
     }
   }
 
-  /// Fetches the requested frames without using the shard at index `excludedShard`. The buffer is
-  /// filled from back to front, because each read writes to the start of the buffer and is then
-  /// moved into place.
+  /// Fetches the requested frames without using the shard at index `excludedShard`. The frames may
+  /// span several data shards, which are read from last to first. Each read writes to the start of
+  /// the buffer, and its bytes are then moved to their place, so this order keeps a read from
+  /// overwriting an earlier result.
   private boolean fetch(Volume volume, int excludedShard) {
     ChunkReads.Run run = request.run();
     Stripe stripe = new Stripe((StoragePolicy.Erasure) volume.policy(), run.chunkBytes());

@@ -93,7 +93,7 @@ public final class Transfers {
     return new PresenceCheck(rows(), placing.nodes()).require(chunks);
   }
 
-  /// Like `require`, but doesn't retry, and omits the chunks that aren't found.
+  /// Like `requireChunks`, but doesn't retry, and omits the chunks that aren't found.
   public List<ChunkInfo> findChunks(List<ChunkId> chunks) {
     return new PresenceCheck(rows(), placing.nodes()).find(chunks);
   }

@@ -37,10 +37,12 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Copies and moves versions while honouring the target bucket's storage policy. The new version
-/// shares the source's chunks if they have enough replicas that a put to the target bucket would be
-/// acknowledged, even with fewer copies than the policy asks for (a `Shortfall`). Otherwise, the
-/// bytes are rewritten. Thread-safe.
+/// Copies and moves versions while honouring the target bucket's storage policy. Thread-safe.
+///
+/// Where possible, the new version shares the source's chunks. Those chunks may have fewer replicas
+/// than the target bucket's policy asks for, which is called a `Shortfall`. They are still shared
+/// if the bucket would acknowledge a put with that many replicas. Otherwise, the bytes are
+/// rewritten.
 final class VersionCopies {
   private static final Logger LOG = LoggerFactory.getLogger(VersionCopies.class);
 

@@ -87,9 +87,12 @@ final class VolumeMap implements VolumeRows {
     return row;
   }
 
-  /// Caches a query result. It always replaces the row that was cached before the query began, even
-  /// one with a higher epoch (the row's change counter), because epochs go backwards when the
-  /// catalog is restored.
+  /// Caches the row that a catalog query returned. If the cache hasn't changed since the query
+  /// began, the new row replaces the cached one even if its epoch (the row's change counter) is
+  /// lower, because epochs go backwards when the catalog is restored. Otherwise, the row with the
+  /// higher epoch wins.
+  ///
+  /// @param before the row that was cached when the query began
   private synchronized void replace(Optional<Volume> before, Volume response) {
     if (rows.get(response.id()).map(Row::volume).equals(before)) {
       rows.put(response.id(), new Row(response, clock.nanoTime()));

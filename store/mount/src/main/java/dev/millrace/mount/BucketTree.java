@@ -42,8 +42,8 @@ import java.util.function.UnaryOperator;
 /// Thread-safe. It relies on libfuse running no other call on a path while that path, or one of its
 /// parents, is being renamed or removed. See decision 52.
 public final class BucketTree implements FileTree, AutoCloseable {
-  /// The size of the block cache. One request fills at most a quarter of it, and larger requests
-  /// are cheaper for the node.
+  /// The size of the cache for blocks of file contents. A single request to the store fills at most
+  /// a quarter of it, so a larger cache allows larger requests, which are cheaper for the node.
   private static final long CACHE_BYTES =
       Math.min(Runtime.getRuntime().maxMemory() / 4, 128 * ByteUnits.MIB);
 
@@ -53,15 +53,19 @@ public final class BucketTree implements FileTree, AutoCloseable {
   /// The maximum number of names in a folder, because a listing is held entirely in memory.
   private static final int MAX_NAMES = 500_000;
 
-  /// In a folder with more names than this, only this mount's own changes update the modification
-  /// time.
+  /// The largest folder that is listed to detect changes by other clients. In a folder with more
+  /// names, only this mount's own changes update the modification time.
   private static final int MAX_WATCHED_NAMES = 5000;
 
   private final Deadline deadline;
   private final StoredFolder store;
   private final OpenFile.Parts parts;
   private final LookupCache lookupCache;
+
+  /// The names that the mount shows even if the store doesn't list them: open files, and folders
+  /// that couldn't be stored or listed.
   private final LocalNames local = new LocalNames();
+
   private final FolderTimes times;
   private volatile Consumer<String> createListener = _ -> {};
 
@@ -144,7 +148,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
       if (!path.isEmpty()) {
         throw e;
       }
-      return times.lastKnown(path); // The mount point stays a folder while the node is gone.
+      return times.lastKnown(path); // The root must stay usable while the node is down.
     }
   }
 
@@ -201,7 +205,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     Map<String, Entry.Kind> localNames = new LinkedHashMap<>();
     local.addTo(localNames, path);
     Map<String, Entry.Kind> names = new LinkedHashMap<>();
-    // A folder is listed after a key with the same name, and so replaces it.
+    // If a file and a folder have the same name, the folder is listed later and replaces the file.
     boolean complete =
         store.list(
             path,
@@ -319,6 +323,9 @@ public final class BucketTree implements FileTree, AutoCloseable {
 
   /// Changes a file's attributes. Changes to folders are silently ignored, so that `cp -a` and
   /// `rsync -a` succeed.
+  ///
+  /// The store changes attributes by creating a copy of the version. If the file is open, it is
+  /// switched to that copy.
   private void change(String path, UnaryOperator<FileAttributes> change) {
     if (stat(path).kind() == Entry.Kind.FOLDER) {
       return;
@@ -360,6 +367,8 @@ public final class BucketTree implements FileTree, AutoCloseable {
     added(to);
   }
 
+  /// Creates a folder by storing its marker. `store.key` is called first only to validate the name.
+  /// If the user can't see the stored marker, the folder is also remembered locally.
   @Override
   public void makeFolder(String path) {
     store.key(path);
@@ -367,7 +376,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
     added(path);
     times.replaced(path);
     if (find(path) instanceof Found.Nothing) {
-      local.addFolder(path); // The user can't list here, so remember the folder.
+      local.addFolder(path); // The user may not list this path.
     }
   }
 
@@ -464,8 +473,9 @@ public final class BucketTree implements FileTree, AutoCloseable {
     times.added(to);
   }
 
-  /// Renames a folder by moving its files. A folder with a full page of files or more fails with
-  /// EXDEV, as if it were on another file system, which makes `mv` move it file by file.
+  /// Renames a folder by moving its files. If it has `Limits.PAGE_ENTRIES` files or more, this
+  /// fails with EXDEV, as if the destination were on another file system. The `mv` command then
+  /// moves the folder file by file.
   private void renameFolder(String from, String to) {
     requireEmpty(to);
     local.filesUnder(from).values().forEach(OpenFile::store);

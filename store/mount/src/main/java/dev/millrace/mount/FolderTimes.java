@@ -14,17 +14,18 @@ import java.util.function.Supplier;
 /// Synthesizes the modification times of folders, which the store doesn't keep. A folder's time
 /// starts as the time of mounting, and advances when the names in the folder change. Thread-safe.
 ///
-/// Changes by other clients are detected by comparing the sum of the names' hashes with the sum
-/// from a new listing. The mount's own changes update that sum, so that they don't advance the time
-/// twice, which `tar` would report as a change during archiving.
+/// To detect changes by other clients, this class keeps the sum of the hashes of each folder's
+/// names, and compares it with the sum from a new listing. The mount's own changes update the
+/// stored sum immediately. Otherwise the next listing would advance the time a second time, and
+/// `tar` would report that the folder changed while it was being archived.
 ///
 /// Workflow engines compare a folder's time with the time that an earlier mount showed. For them,
 /// [#deriveFromContents] makes the time a function of the folder's stored contents.
 final class FolderTimes {
   private static final int MAX_FOLDERS = 100_000;
 
-  /// How long a listing stays valid, per page of names: a folder that takes three pages to list is
-  /// listed again after three seconds.
+  /// How long a listing stays valid for each page that it needed. For example, a folder that takes
+  /// three pages to list is listed again after three seconds.
   private static final Duration LISTING_VALIDITY_PER_PAGE = Duration.ofSeconds(1);
 
   private static final Duration OVERSIZED_LISTING_VALIDITY = Duration.ofMinutes(10);

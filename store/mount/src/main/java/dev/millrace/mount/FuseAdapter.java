@@ -39,7 +39,8 @@ final class FuseAdapter implements FuseOperations {
   /// The longest name in a folder, in bytes.
   static final int NAME_BYTES = 255;
 
-  /// A placeholder for the path of an open file whose folder was removed.
+  /// The path that is used in a call on an open file that no longer has a path, because its folder
+  /// was removed.
   static final String NO_PATH = "(removed)";
 
   /// To remove an open file, libfuse renames it to a name that matches this pattern.

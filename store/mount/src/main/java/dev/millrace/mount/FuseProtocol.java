@@ -16,10 +16,15 @@ import java.util.function.Consumer;
 
 /// Serves the requests of the FUSE kernel protocol from the trees of an [InodeMount]. Thread-safe.
 ///
-/// The upper half of a node id is the number of a tree, and the lower half is an inode in that
-/// tree. Locks, named pipes and sockets need no code, because the kernel implements them itself.
-/// Other requests get ENOSYS, after which the kernel stops sending them: `fsync` and `close` then
-/// succeed at once, and extended attributes are unsupported.
+/// The upper 32 bits of a node id are the number of a tree, and the lower 32 bits are an inode in
+/// that tree. Tree number 0 is the mount's root folder, which contains the trees.
+///
+/// Locks, named pipes and sockets need no code, because the kernel implements them itself. A
+/// request that isn't implemented here gets ENOSYS, and the kernel then stops sending requests of
+/// that type. As a result, `fsync` and `close` succeed at once, and extended attributes are
+/// unsupported.
+///
+/// The numeric offsets in this class are those of the structures in `linux/fuse.h`.
 final class FuseProtocol {
   private static final int MAX_WRITE_BYTES = 1 << 20;
   private static final int PAGE_BYTES = 4096;
@@ -98,7 +103,8 @@ final class FuseProtocol {
   private final Map<Integer, InodeTree> trees = new ConcurrentHashMap<>();
   private final Map<Long, Handle> files = new ConcurrentHashMap<>();
 
-  /// The listings of open folders. Each stays the same until the program rewinds it.
+  /// The listings of open folders, keyed by handle. A listing is a snapshot, which is only
+  /// refreshed when the program reads the folder from the start again.
   private final Map<Long, List<Map.Entry<String, Node>>> listings = new ConcurrentHashMap<>();
 
   private final AtomicInteger lastTree = new AtomicInteger();
@@ -138,7 +144,7 @@ final class FuseProtocol {
       return 0;
     }
     int length = error == 0 ? request.out.position() : OUT_HEADER_BYTES;
-    buffer.putInt(0, length).putInt(4, -error); // Both headers have the request's id next.
+    buffer.putInt(0, length).putInt(4, -error); // The request's id follows, and stays in place.
     return length;
   }
 
@@ -361,7 +367,8 @@ final class FuseProtocol {
     }
 
     /// Registers an open file, and writes its handle to the response. A file that is open only for
-    /// writing can't be memory-mapped, so it can bypass the page cache.
+    /// writing can't be memory-mapped, so its writes can bypass the page cache. This is only done
+    /// if the kernel invalidates the cache after such a write (`directWrites`).
     private void opened(Handle file, int flags) {
       long number = lastHandle.incrementAndGet();
       files.put(number, file);

@@ -4,13 +4,13 @@ import dev.millrace.base.LruMap;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Assigns inode numbers in a writable mount. libfuse's own numbers differ between the two names of
-/// a hard link, which `git clone` rejects. Thread-safe.
+/// Assigns inode numbers in a writable mount. libfuse's own numbers can't be used, because they
+/// differ between the two names of a hard link, which `git clone` rejects. Thread-safe.
 ///
-/// A path's default number, its *slot*, is a hash of the file name and the folder's inode number.
-/// Only exceptions are stored: after a rename, the new name keeps the old number, and after a
-/// removal, the name gets a fresh number. The files in a renamed folder therefore keep their
-/// numbers too.
+/// By default, a path's number is a hash of its file name and its parent folder's inode number.
+/// This hash is called the path's *slot*. Only the exceptions are stored, keyed by slot: after a
+/// rename, the new name keeps the old number, and after a removal, the name gets a fresh number.
+/// Because a renamed folder keeps its number, the files in it keep theirs too.
 final class InodeNumbers {
   private static final int MAX_CHANGES = 100_000;
   private static final long ROOT = 1;
@@ -26,8 +26,8 @@ final class InodeNumbers {
     this.tree = tree;
   }
 
-  /// Returns a path's inode number. A hard link shares its source's number until either of them
-  /// changes.
+  /// Returns a path's inode number. The mount emulates a hard link with a copy of the file. That
+  /// copy shows its source's number until the attributes of the two differ.
   long inodeOf(String path) {
     long pathNumber = numberIgnoringLinks(path);
     Optional<String> source = linkSources.get(pathNumber);

@@ -19,17 +19,18 @@ import org.jspecify.annotations.Nullable;
 
 /// A file that programs have open in a FUSE mount. All its handles share this object, just as they
 /// share the kernel's page cache. It shows the version that was current when the first handle was
-/// opened. The first change copies that version into a [Spool] (a local temporary file), and
-/// storing the spool creates a new version. Thread-safe.
+/// opened, which is called its *base*. The first change copies that version into a [Spool] (a local
+/// temporary file), and storing the spool creates a new version. Thread-safe.
 ///
-/// If someone else stores a newer version, the file switches to it when a writer opens the file,
-/// and after a conflict. This starts a new *generation*, and writers from earlier generations can
-/// no longer change the file.
+/// Someone else may store a newer version in the meantime. This object switches to that version
+/// when the next writer opens the file, or when storing the file fails with a conflict. The switch
+/// starts a new *generation*, and writers from earlier generations can no longer change the file.
 final class OpenFile {
   private static final int DEFAULT_MODE = 0644;
 
-  /// The minimum size for copying by reference. Smaller files are copied byte by byte, because only
-  /// a put can reliably detect a conflict.
+  /// The minimum size for copying a file by reference, without transferring its bytes. Smaller
+  /// files are copied byte by byte and stored with a put, because only a put can reliably detect a
+  /// conflict.
   private static final long MIN_SHARED_BYTES = 256 * ByteUnits.KIB;
 
   /// What all open files of a mount use.
@@ -74,12 +75,14 @@ final class OpenFile {
   /// Keeps `content` open while reads are in progress.
   private final ReadWriteLock contentLock = new ReentrantReadWriteLock();
 
-  /// Whether a program opened this file after the store already had a newer version. Whatever
-  /// replaces the file may then be derived from outdated contents, as with `sed -i`.
+  /// Whether a program opened this file when the store already had a newer version, and so read
+  /// outdated contents. A program such as `sed -i` would replace the file with something derived
+  /// from those contents. While this is set, removing or truncating the file therefore doesn't
+  /// silently discard the newer version.
   private volatile boolean readerSawOutdatedVersion;
 
-  /// The version that `copy_file_range` is copying into this file, which so far holds a prefix of
-  /// it.
+  /// The version that `copy_file_range` is copying into this file, or null if there is none. This
+  /// file holds only the part of that version that has been copied so far.
   @GuardedBy("this")
   private Found.@Nullable File copySource;
 
@@ -341,8 +344,8 @@ final class OpenFile {
 
   /// Changes the file's modification time or mode.
   ///
-  /// @param finishUploadAndGetStored makes the same change to the stored file. It is skipped if a
-  ///   pending put will store the change
+  /// @param inStore makes the same change to the stored file. It is skipped if a pending put will
+  ///   store the change
   synchronized void changeAttributes(UnaryOperator<FileAttributes> change, Runnable inStore) {
     if (state == State.STORED && !removed()) {
       inStore.run();
@@ -363,10 +366,16 @@ final class OpenFile {
     }
   }
 
-  /// Adds a writer, which starts from the newest version or from other writers' unsaved changes.
+  /// Adds a writer. If the file has unsaved changes, the new writer shares them. Otherwise it
+  /// starts from the newest stored version. Changes that failed to be stored are dropped if none of
+  /// their writers is left.
+  ///
+  /// There is one exception. If the writer truncates a file that was read in an outdated version,
+  /// the old base is kept, so that storing the file reports a conflict.
   ///
   /// @param truncate whether to truncate the file
-  /// @param wasOpen false if the file has just been looked up
+  /// @param wasOpen false if the file has just been looked up, so that its version is already the
+  ///   newest
   /// @return the writer's generation
   synchronized long addWriter(boolean truncate, boolean wasOpen) {
     String currentPath = path;
@@ -449,6 +458,9 @@ final class OpenFile {
     }
   }
 
+  /// Stores the spool as a new version, provided that the base is still the current version. After
+  /// a conflict, the changes are saved under a conflict name unless the file is empty, this object
+  /// switches to the other party's version, and the call fails with INPUT_CHANGED.
   @GuardedBy("this")
   private void commit(String currentPath, Spool bytes) {
     StoredFolder store = parts.store();

@@ -203,12 +203,15 @@ final class StoredFolder {
         () -> call(path, _ -> files.put(request, InputStream.nullInputStream())));
   }
 
-  /// Stores a file, unless someone else has changed it. A user who may write but not read can't set
-  /// a precondition and has seen no version, so that user's put always replaces the file.
+  /// Stores a file, unless someone else has changed it since `base`.
+  ///
+  /// A user who may write but not read isn't allowed to set a precondition, and can't have seen any
+  /// version. For such a user, the put is repeated without a precondition, and always replaces the
+  /// file.
   ///
   /// @param base the version to replace, or empty for a new file
   /// @param body opens the contents from the beginning
-  /// @throws MillraceException PRECONDITION_FAILED
+  /// @throws MillraceException PRECONDITION_FAILED if someone else has changed the file
   Found.File store(
       String path,
       Optional<Found.File> base,
@@ -287,8 +290,8 @@ final class StoredFolder {
             return copied;
           });
     } catch (MillraceException _) {
-      // The file itself is stored. Without the record of its source, an erasure lists it as a file
-      // with the same contents.
+      // The file itself is stored, and only the record of its source is missing. An erasure of the
+      // source will then list it as a file with the same contents.
     }
   }
 

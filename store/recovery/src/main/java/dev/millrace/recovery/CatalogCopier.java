@@ -49,15 +49,16 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Backs the catalog up into the volumes, where the copies are stored like any other file: an
-/// occasional checkpoint, and all log entries between checkpoints. Committing a copy also changes
-/// the catalog, but that alone doesn't trigger another copy. Only one thread at a time may call
-/// [#step].
+/// Backs the catalog up into the volumes, where the copies are stored like any other file. A *copy*
+/// is either a checkpoint, which is taken occasionally, or a range of log entries between
+/// checkpoints. Committing a copy also changes the catalog, but that alone doesn't trigger another
+/// copy. Only one thread at a time may call [#step].
 ///
-/// The copies of the log form a chain: each starts right after the previous one, and one ends at
-/// each checkpoint. A restore can therefore detect a gap, and can reach any moment between two
-/// checkpoints. A restore or rebuild starts a new history of the log (a `Lineage`, or life), whose
-/// copies begin with a checkpoint.
+/// The log copies form a chain: each starts right after the previous one, and every checkpoint
+/// coincides with the end of a log copy. A restore can therefore detect a gap, and can reach any
+/// moment between two checkpoints. A restore or rebuild starts a new history of the log, whose
+/// copies begin with a checkpoint. Such a history is a `Lineage`, and is called a `life` in the
+/// copies' keys.
 ///
 /// Copies older than [#RETENTION] are deleted. The newest checkpoint before that time and
 /// everything after it are kept (see [CopyExpiry]), so that every later moment can be restored.
@@ -104,7 +105,10 @@ public final class CatalogCopier {
 
   private final AtomicBoolean expedited = new AtomicBoolean();
   private long changesCopied = -1;
+
+  /// The index of the last log entry that has been copied, or -1 while that isn't known.
   private long copiedIndex = -1;
+
   private boolean checkpointDue;
   private long logCopies;
   private long logBytes;

@@ -80,8 +80,8 @@ final class CatalogLocation {
             .orElse(0);
   }
 
-  /// Installs a new catalog, and keeps the old catalog under another name. The old catalog also
-  /// gets a new life, later than the new catalog's, so that an operator can safely move it back by
+  /// Installs a new catalog, and keeps the old catalog under another name. The old catalog is given
+  /// a life number higher than the new catalog's, so that an operator can safely move it back by
   /// hand.
   ///
   /// @param target the folder of the new catalog

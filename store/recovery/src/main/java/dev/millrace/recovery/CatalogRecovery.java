@@ -34,17 +34,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Restores a lost or damaged catalog from its backup copies in the volumes, which are checkpoints
-/// and ranges of log entries. The new catalog is created next to the old one, and replaces it only
-/// when it is complete. The old one is kept under another name. The new catalog starts a new
-/// numbered history of the log, called a life or lineage (see `Lineage`).
+/// Restores a lost or damaged catalog from its backup *copies* in the volumes. A copy is either a
+/// checkpoint of the catalog or a range of its log entries. The new catalog is created next to the
+/// old one, and replaces it only when it is complete. The old one is kept under another name.
+///
+/// Each restore starts a new history of the log, called a *lineage* (see `Lineage`). A lineage's
+/// generation number, which the code calls its *life*, is higher than that of all earlier ones.
 ///
 /// Copies are ordered by their position in the log ([CopyHistory]). When a copy turns out to be
 /// damaged, it is left out, and a new plan is made from the others.
 ///
-/// To find the copies, it first reads only the chunks whose ids carry the [CatalogTag]. Older
-/// releases didn't tag their copies, so it reads the headers of all chunks when an untagged copy
-/// may matter.
+/// To find the copies, this class first reads only the chunks whose ids carry the [CatalogTag].
+/// Older releases didn't tag their copies, so if an untagged copy may matter, it then reads the
+/// headers of all chunks.
 public final class CatalogRecovery {
   /// The maximum number of copies after a gap that a restore lists in its result.
   private static final int MAX_LISTED_COPIES = 100;
@@ -56,8 +58,8 @@ public final class CatalogRecovery {
   private final ContentStore content;
   private final Map<CatalogCopy, String> damaged = new LinkedHashMap<>();
 
-  /// @param clusterLineage the highest lineage that any node of the cluster knows, or 0 outside a
-  ///   cluster
+  /// @param clusterLineage the highest generation number that any node of the cluster knows, or 0
+  ///   on a standalone node
   /// @param fetchUntaggedCopies fetches the untagged copies onto the disks of `parts`
   public CatalogRecovery(RecoveryParts parts, long clusterLineage, Runnable fetchUntaggedCopies) {
     this.fetchUntaggedCopies = fetchUntaggedCopies;
@@ -124,8 +126,9 @@ public final class CatalogRecovery {
     throw noCopy(upTo);
   }
 
-  /// Restores the catalog from the copies that were found. The result is empty when they are not
-  /// enough.
+  /// Restores the catalog from the copies that were found in `scope`, leaving out any that turn out
+  /// to be damaged. Returns empty if they aren't enough, in which case the caller tries a wider
+  /// scope.
   private Optional<Restored> restore(
       CopyHistory found,
       ChunkScan.Scope scope,
@@ -169,9 +172,13 @@ public final class CatalogRecovery {
     }
   }
 
-  /// Whether a plan based on only the tagged copies is the same as one based on all copies. It is
-  /// if the plan has no gap and reaches data format 9: from then on, no release that writes
-  /// untagged copies can run, and an earlier untagged copy would show up as a gap.
+  /// Whether a plan that was made from only the tagged copies is the same as one made from all
+  /// copies.
+  ///
+  /// That is so if the plan has no gap and its last log copy has an entry in data format 9 or
+  /// later. No untagged copy can be newer than that entry, because the releases that write untagged
+  /// copies can't run with format 9. An older untagged copy that the plan needed would show up as a
+  /// gap.
   private boolean taggedCopiesSuffice(CopyHistory tagged, Plan plan) {
     Place end = new Place(plan.base().name().lineage(), Math.min(plan.end(), plan.throughIndex()));
     return tagged.copies().noneMatch(plan::omits)
@@ -193,8 +200,8 @@ public final class CatalogRecovery {
                         .anyMatch(this::readable)));
   }
 
-  /// Returns the number for a new life, which is higher than that of every copy and of every
-  /// catalog in this data directory.
+  /// Returns the generation number for a new catalog. It is higher than that of every copy, and of
+  /// every catalog in this data directory.
   long nextLife() {
     return withHistory(
             ChunkScan.Scope.TAGGED,
@@ -253,7 +260,9 @@ public final class CatalogRecovery {
   }
 
   /// Refuses to restore if the existing catalog is intact and in the same lineage as the last copy.
-  /// Such a catalog is always newer, if only by the commit of that copy.
+  /// Such a catalog is always newer than the copy, because storing the copy was itself a change to
+  /// the catalog. An *unmarked* copy, from a release that recorded no lineage, counts as belonging
+  /// to the first generation.
   private void refuseIfCatalogIsNewer(CopyHistory history, Optional<IntactCatalog> found) {
     Optional<CatalogCopy> last = history.last(_ -> true);
     if (last.isEmpty() || found.isEmpty()) {
@@ -333,8 +342,8 @@ public final class CatalogRecovery {
     }
   }
 
-  /// Replays the chunk replacements that happened after the restored state. Otherwise, restored
-  /// versions would reference chunks that have been freed.
+  /// In a cluster, replays the `ReplaceChunks` commands that were logged after the restored state.
+  /// Otherwise, restored versions would reference chunks that have since been freed.
   private void replayChunkReplacements(CopyHistory history, Place restored, Catalog catalog) {
     history
         .copies()
@@ -357,8 +366,9 @@ public final class CatalogRecovery {
     Failures.tolerating(ErrorCode.CHUNK_GONE, () -> catalog.execute(command));
   }
 
-  /// Whether the catalog in use has every acknowledged change. That isn't certain for one master of
-  /// a cluster, or for a catalog from an earlier life.
+  /// Whether the catalog that is about to be replaced has every acknowledged change. That is
+  /// certain only on a standalone node, and only if no copy belongs to a later lineage than that
+  /// catalog.
   private boolean inUseIsNewest(CopyHistory history) {
     Lineage newest = history.last(_ -> true).orElseThrow().name().lineage();
     return clusterLineage == 0

@@ -49,7 +49,10 @@ public final class ClusterCopies {
   private final Peers peers;
   private final RecoveryCodec codec;
   private final List<NodeId> respondingNodes = new ArrayList<>();
+
+  /// The masters and storage nodes that haven't responded.
   private final Set<NodeId> missing = new TreeSet<>();
+
   private final List<String> absentDisks = new ArrayList<>();
   private final LaterVolumes volumes = new LaterVolumes();
 
@@ -132,7 +135,8 @@ public final class ClusterCopies {
     if (info.findsTagged()) {
       nodesSupportingTags.add(node);
     }
-    // This master's map may be too old to list all storage nodes.
+    // The cluster map of the restoring master may be too old to list all storage nodes, so add
+    // those that this node knows. The constructor later removes the ones that responded.
     missing.addAll(info.storageNodes());
     lineage = Math.max(lineage, info.lineage());
   }
@@ -141,8 +145,8 @@ public final class ClusterCopies {
     return missing.stream().map(NodeId::brief).collect(Collectors.joining(", "));
   }
 
-  /// Returns the highest lineage that any node knows. The lineage number increases whenever the
-  /// cluster's catalog is restored or recovered.
+  /// Returns the highest generation number of the catalog that any node knows. That number
+  /// increases whenever the cluster's catalog is restored or recovered.
   public long lineage() {
     return lineage;
   }
@@ -156,7 +160,8 @@ public final class ClusterCopies {
     collect(nodesSupportingTags, target, scratch);
   }
 
-  /// Collects the chunks of all copies in `target`. It reads the headers of all chunks.
+  /// Stores the chunks of all catalog copies in `target`, including untagged ones. This has to read
+  /// the headers of all chunks on all nodes.
   public void collectAll(Disks target, Path scratch) {
     collect(Set.of(), target, scratch);
   }
@@ -258,8 +263,9 @@ public final class ClusterCopies {
         .toList();
   }
 
-  /// Adds the volumes that were created after the restored state. Otherwise their numbers would be
-  /// reused, and their chunks wouldn't get the usual day before they are deleted as orphans.
+  /// Adds to the restored catalog the volumes that were created after the restored state. Otherwise
+  /// their numbers would be reused. Their chunks would also be deleted as orphans without the usual
+  /// grace period of a day.
   public void addLaterVolumes(Catalog restored) {
     volumes.addTo(restored, respondingNodes.getFirst());
   }

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 final class CopyExpiry {
   private CopyExpiry() {}
 
-  /// Returns a test for the copies that precede the newest old checkpoint. If no checkpoint is old,
-  /// no copy has expired.
+  /// Returns a test for the expired copies. A checkpoint is *old* if it was made at or before
+  /// `horizonMillis`. The newest old checkpoint is kept, and every copy before it has expired. If
+  /// no checkpoint is old, no copy has expired.
   ///
-  /// @param horizonMillis a checkpoint made at or before this time is old
   /// @param nowMillis the current time. Later timestamps are known to be wrong
   static Predicate<CopyName> expired(Stream<CopyName> copies, long horizonMillis, long nowMillis) {
     List<CopyName.Checkpoint> checkpoints =

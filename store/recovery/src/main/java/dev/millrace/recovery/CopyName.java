@@ -18,11 +18,13 @@ import java.util.regex.Pattern;
 /// life/LIFE-LOG/log/FIRST-LAST            the log entries in that range
 /// ```
 ///
-/// LIFE and LOG come from the [Lineage], which identifies one history (life) of the log. Every
-/// restore starts a new life. MILLIS is the time at which the checkpoint was copied. Older releases
-/// didn't count lives. Their copies are called *unmarked*: they have neither `life/LIFE-LOG/` nor
-/// `-MILLIS`, and belong to life 0, before all others. [UnmarkedCopies] works out which of them
-/// belong to the same log.
+/// LIFE and LOG come from the [Lineage], which identifies one history of the log. LIFE is a
+/// generation number, which increases with every restore, and LOG is the log's id. MILLIS is the
+/// time at which the checkpoint was copied.
+///
+/// Older releases had no generation numbers. Their copies are called *unmarked*: they have neither
+/// `life/LIFE-LOG/` nor `-MILLIS`, and count as generation 0, before all others. [UnmarkedCopies]
+/// works out which of them belong to the same log.
 sealed interface CopyName {
   /// The life number assigned to copies whose keys don't include one.
   long UNMARKED = 0;

@@ -7,10 +7,10 @@ import java.util.Optional;
 /// Not thread-safe.
 ///
 /// Each entry and checkpoint has a timestamp, but clocks get changed or are wrong for a while, so
-/// no single timestamp is reliable. The result is therefore the position that the fewest entries
-/// contradict, and the last such position in a tie. An entry contradicts a position if it is at or
-/// before the position but is later than the requested time, or vice versa. Timestamps in the
-/// future are ignored.
+/// no single timestamp is reliable. Ideally, all entries up to the chosen position are no later
+/// than the requested time, and all entries after it are later. An entry that is on the wrong side
+/// *contradicts* the position. The result is the position that the fewest entries contradict, and
+/// the last such position in a tie. Timestamps in the future are ignored.
 ///
 /// For example, with the timestamps 1, 9, 2, 3, 8, 9 and the requested time 5, the result is the
 /// entry with timestamp 3. Only the first 9 contradicts it.

@@ -23,18 +23,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reassembles file versions without a catalog, from the *recovery headers* stored with their
-/// chunks. Each header gives the chunk's file and its position in it. A version consists of one or
-/// more *pieces*, each written separately by a job's task or as part of an upload, and each piece
-/// is a sequence of chunks (*extents*).
+/// chunks. Each header gives the chunk's file and its position in that file. A version consists of
+/// one or more *pieces*, each written separately by a job's task or as part of an upload. Each
+/// piece is a sequence of chunks, which are called its *extents*.
 ///
 /// Chunks may be added in any order. They are sorted in temporary files, and only one version's
 /// extents are in memory at a time.
 ///
 /// A version is complete if its pieces are numbered from 0 to the last piece without a gap. The
-/// same must hold for the extents of each piece, and their offsets must match their lengths. If a
-/// task ran twice, or an upload's part was sent twice, two chunks claim the same position. They
-/// must have the same length, and both or neither must end the piece. They are then taken to have
-/// the same bytes, and the first is used.
+/// same must hold for the extents of each piece, and their offsets must match their lengths.
+///
+/// If a task ran twice, or an upload's part was sent twice, two chunks claim the same position.
+/// They must have the same length, and must agree on whether they end the piece. They are then
+/// taken to have the same bytes, and the first is used.
 final class VersionSalvage implements AutoCloseable {
   /// A version that can be restored.
   record Salvaged(

@@ -5,11 +5,11 @@
 /// so `ChunkScan` reads the chunks' recovery headers, `VersionSalvage` reassembles the files, and
 /// `CopyHistory` picks a checkpoint and the log entries after it. In a cluster, `ClusterCopies`
 /// first gathers the chunks from the nodes. If there is no copy, `CatalogFromChunks` rebuilds what
-/// it can from the headers alone. `CatalogRollback` undoes either operation.
+/// it can from the headers alone. `CatalogRollback` undoes a restore or a rebuild.
 ///
 /// A new catalog is built next to the old catalog, and replaces it only when complete. It always
-/// gets a new lineage, and the recorded erasures are applied to it, so that erased files don't come
-/// back.
+/// starts a new history of the log (a `Lineage`), and the recorded erasures are applied to it, so
+/// that erased files don't come back.
 @NullMarked
 package dev.millrace.recovery;
 

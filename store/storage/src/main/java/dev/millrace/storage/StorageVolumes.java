@@ -53,7 +53,8 @@ public final class StorageVolumes implements VolumeService {
   /// syncs.
   private static final int CONCURRENT_CHUNKS = 8;
 
-  /// Two, so that one batch can be transferred while the other is being written.
+  /// The number of batches that are pulled at once. With two, one batch can be transferred while
+  /// the other is being written.
   private static final int CONCURRENT_BATCHES = 2;
 
   /// The memory limit for all chunks that are being pulled, enough for two chunks of the maximum

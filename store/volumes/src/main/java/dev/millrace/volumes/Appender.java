@@ -45,11 +45,13 @@ final class Appender {
     }
   }
 
-  /// Writes a chunk and adds it to `written`, unless it is already stored.
+  /// Writes a chunk and adds it to `written`, unless the chunk is already stored. If another write
+  /// of the same chunk id is in progress, this method normally waits for it.
   ///
-  /// @return false if a chunk with the same id is pending and `written` isn't empty. Waiting could
-  ///   deadlock, because other threads may be waiting for the chunks in `written`, so the caller
-  ///   must finish those first
+  /// @param written the chunks that this thread has written but not yet published
+  /// @return false if it would have to wait while `written` isn't empty. That could deadlock,
+  ///   because other threads may be waiting for the chunks in `written`. The caller must publish
+  ///   those, and then try again
   private boolean tryWrite(
       EncryptedChunk chunk, long epoch, long maxVolumeBytes, List<PendingChunk> written) {
     RecordLayout layout = new RecordLayout(chunk.plainBytes(), chunk.recovery().length());

@@ -23,11 +23,13 @@ import org.slf4j.LoggerFactory;
 /// segments to the end of the volume, and then deletes those segments.
 ///
 /// Each batch of chunks is written, synced, read back and verified, and then published in the
-/// index. The segment is unlinked once it has no live chunks and the tombstones that are still
-/// needed have been copied to another segment. A crash before that leaves two identical records of
-/// a chunk, of which the later one counts (see [Location#supersedes]). A segment that may hold such
-/// superseded records is called *unsettled*. If a chunk is deleted while it is being moved, its new
-/// copy gets its own tombstone.
+/// index. If a chunk is deleted while it is being moved, its new copy gets its own tombstone. The
+/// old segment is unlinked once it has no live chunks, and once those of its tombstones that are
+/// still needed have been copied to another segment.
+///
+/// Until then, a moved chunk has two identical records. After a crash, the later one counts (see
+/// [Location#supersedes]). The earlier record is dead, but has no tombstone. A segment that may
+/// hold such records is called *unsettled*, and has the flag `mayHaveUntombstonedRecords`.
 final class Compaction {
   private static final Logger LOG = LoggerFactory.getLogger(Compaction.class);
   private static final long BATCH_BYTES = 32L << 20;
@@ -71,8 +73,9 @@ final class Compaction {
     }
   }
 
-  /// Returns the sealed (no longer written) segments that are empty or more than half garbage. An
-  /// active segment that is mostly garbage is sealed first, unless it is still small.
+  /// Returns the segments that are no longer being written, and are empty or more than half
+  /// garbage. An active segment that is mostly garbage is first closed to new records, unless it is
+  /// still small.
   private List<Segment> candidates() {
     volume.lock.lock();
     try {
@@ -225,8 +228,9 @@ final class Compaction {
     volume.writeTombstonesOrTurnReadOnly(targets);
   }
 
-  /// Copies the tombstones that are still needed from `segment` to another segment, and then
-  /// unlinks it.
+  /// Deletes a segment whose live chunks have been moved. It first writes the missing tombstones
+  /// for the dead records of all other unsettled segments. It then copies the tombstones that are
+  /// still needed out of `segment`, saves the index, and unlinks the file.
   private void drop(Segment segment) throws IOException {
     for (Segment other : sealUnsettled(segment)) {
       writeTombstones(other, header -> tombstoneTargetIfDead(other, header));
@@ -244,8 +248,9 @@ final class Compaction {
     }
   }
 
-  /// Seals and returns the other unsettled segments. Their dead records may rely on a tombstone
-  /// that is about to be deleted with `dropped`.
+  /// Closes the other unsettled segments to new records, and returns them. A dead record in one of
+  /// them has no tombstone of its own, so it may rely on a tombstone for the same chunk that is
+  /// about to be deleted with `dropped`.
   private List<Segment> sealUnsettled(Segment dropped) {
     volume.lock.lock();
     try {
@@ -278,6 +283,8 @@ final class Compaction {
         : TombstoneTarget.ofRecord(chunk.id().local(), at);
   }
 
+  /// Returns the target of a tombstone that must outlive `segment`, because the record that it
+  /// deletes is in another segment that still exists. Returns null for any other record.
   private @Nullable TombstoneTarget tombstoneTargetIfStillNeeded(
       Segment segment, RecordHeader header) {
     if (!(header instanceof RecordHeader.Tombstone it) || it.targetSegment() == segment.number()) {

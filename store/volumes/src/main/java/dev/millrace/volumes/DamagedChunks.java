@@ -45,9 +45,9 @@ final class DamagedChunks {
     volume.statsCache.changed();
   }
 
-  /// Returns how often damage has been found. The number grows with each new finding, which makes
-  /// the leader recheck the chunks that this node holds. An unrecorded chunk may be counted more
-  /// than once.
+  /// Returns how often damage has been found. The number grows with each new finding, and a change
+  /// in it makes the leader recheck the chunks that this node holds. An unrecorded chunk may be
+  /// counted more than once.
   long findings() {
     return damagedIds.size() + unrecordedFindings.get();
   }

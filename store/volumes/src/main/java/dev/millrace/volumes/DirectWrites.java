@@ -42,7 +42,7 @@ final class DirectWrites implements AutoCloseable {
   /// `jdk.unsupported` module.
   private static Optional<OpenOption> findDirectOption() {
     try {
-      // house: javac warns of this type wherever it is named, and nothing excuses it.
+      // house: reflection avoids a javac warning for this type that can't be suppressed
       Class<?> type = Class.forName("com.sun.nio.file.ExtendedOpenOption");
       for (Object option : type.getEnumConstants()) {
         if (option instanceof OpenOption found && found.toString().equals("DIRECT")) {

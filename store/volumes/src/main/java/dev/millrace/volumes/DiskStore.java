@@ -34,16 +34,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A [ChunkStore] for a single disk. The disk is a folder with this layout:
+/// A [ChunkStore] for a single disk. The disk is a folder with the following layout. The types in
+/// parentheses are in `dev.millrace.wire.volume`, and define the file formats.
 ///
 /// ```
-/// disk                      identity: dev.millrace.wire.volume.DiskIdentity
+/// disk                      the disk's identity (DiskIdentity)
 /// lock                      held while the store is open
-/// mandate                   its cluster and newest leader: dev.millrace.wire.volume.FencingToken
-/// volumes/<id>/<n>.seg      segment files: dev.millrace.wire.volume.RecordCodec
-/// volumes/<id>/index        the index manifest: dev.millrace.wire.volume.IndexManifest
-/// volumes/<id>/<n>.run      index entries: dev.millrace.wire.volume.IndexPage
-/// volumes/<id>/epoch        the current epoch: dev.millrace.wire.volume.VolumeEpoch
+/// mandate                   the disk's cluster and its newest leader (FencingToken)
+/// volumes/<id>/<n>.seg      segment files, which hold the chunks (RecordCodec)
+/// volumes/<id>/index        the index manifest (IndexManifest)
+/// volumes/<id>/<n>.run      index entries (IndexPage)
+/// volumes/<id>/epoch        the current epoch (VolumeEpoch)
 /// ```
 public final class DiskStore implements ChunkStore {
   private static final Logger LOG = LoggerFactory.getLogger(DiskStore.class);
@@ -72,7 +73,7 @@ public final class DiskStore implements ChunkStore {
     this.reads = new DiskLatencyTracker(Clock.system());
     this.writes = new DiskLatencyTracker(Clock.system());
     this.syncs =
-        // house: reused between syncs; at most one thread a segment, and they have names
+        // house: the threads are named and reused, and there is at most one per segment
         Executors.newCachedThreadPool(
             Thread.ofPlatform().daemon().name("volume-sync-", 0).factory());
     this.context =
@@ -155,9 +156,10 @@ public final class DiskStore implements ChunkStore {
     return List.copyOf(damage);
   }
 
-  /// Durably records the disk's cluster and a leader's fencing token. If the disk is unwritable or
-  /// hung, the token is kept only in memory, because the disk's chunks must still be counted and
-  /// copied.
+  /// Durably records the disk's cluster and a leader's fencing token, which lets the node reject
+  /// requests from earlier leaders. If the disk is unwritable or hung, the token is kept only in
+  /// memory. The call still succeeds, because the leader must be able to count and copy that disk's
+  /// chunks.
   ///
   /// @return the newer of `offered` and the token that the disk already had
   /// @throws MillraceException ACCESS_DENIED if the disk belongs to another cluster
@@ -267,8 +269,8 @@ public final class DiskStore implements ChunkStore {
               volume.delete(copy.id());
             }
           }
-          // Ignore the size limit. The nodes that hold a full volume each have different
-          // unreferenced chunks, so a copy of all their chunks may exceed it.
+          // Ignore the size limit. A repair may copy the chunks of several nodes, each of which has
+          // different unreferenced chunks, so the total may exceed the limit if the volume is full.
           volume.append(copies, epoch, Long.MAX_VALUE);
           copies.forEach(volume.reader()::checkSame);
         });

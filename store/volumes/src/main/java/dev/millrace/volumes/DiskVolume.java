@@ -28,18 +28,21 @@ import org.slf4j.LoggerFactory;
 /// Helper classes in this package, such as [Compaction], implement some of the operations. They
 /// also take this class's `lock`, because they need to use the index and the segments atomically.
 ///
-/// A record is first *reserved* (its extent is allocated under the lock), then *written* (without
-/// the lock), then made *durable* by a shared sync, and finally *published* in the index (under the
-/// lock). It is invisible until it is published. A delete writes a tombstone in the same way. Once
-/// the tombstone is durable, the chunk is removed from the index and its blocks are returned to the
-/// file system.
+/// A record is written in four steps. Its *extent* (a byte range in a segment) is reserved under
+/// the lock. The record is then written without the lock, and made durable by a sync that it shares
+/// with other writes. Finally it is *published* in the index, under the lock. It is invisible until
+/// then.
+///
+/// A delete writes a *tombstone* (a deletion record) in the same way. Once the tombstone is
+/// durable, the chunk is removed from the index and its blocks are returned to the file system.
 ///
 /// Two rules allow the index to be rebuilt from the segments:
 /// 1. If a chunk has several valid records, the record with the highest sequence number counts.
-/// 2. Every dead record whose header is still in a segment has a tombstone that deletes it and
-///    names that segment. A tombstone can therefore be dropped once its target segment is gone. An
-///    interrupted compaction can leave records that break this rule. Their segments are
-///    *unsettled*, and the missing tombstones are written before any other segment is deleted.
+/// 2. Every dead record whose header is still in a segment has a tombstone, which says which
+///    segment that is. A tombstone can therefore be dropped once its target segment is gone.
+///
+/// An interrupted compaction can leave records that break rule 2. Their segments are called
+/// *unsettled*, and the missing tombstones are written before any other segment is deleted.
 ///
 /// The locks are taken in this order: `maintenance`, `runLock`, `changing`, `lock`.
 ///
@@ -267,9 +270,12 @@ final class DiskVolume {
     }
   }
 
-  /// Releases the extent of a failed write by truncating or zeroing it, so that no scan finds a
-  /// partial record. If that also fails, the extent stays *in flight*, and a later scan treats its
-  /// contents as an unfinished write.
+  /// Releases the extent of a failed write, so that no scan finds a partial record. If it is the
+  /// segment's most recent extent, the file is truncated. Otherwise the extent is filled with
+  /// zeros.
+  ///
+  /// If that also fails, the volume becomes read-only. The extent is then never marked as written,
+  /// so a later scan treats its contents as an unfinished write.
   private void releaseFailedExtent(Reservation reservation, boolean mayHaveWritten) {
     Segment segment = reservation.segment();
     ExtentTracker.Extent extent = reservation.extent();

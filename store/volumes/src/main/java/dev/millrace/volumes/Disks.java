@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// disk's volumes.
 public final class Disks implements ChunkStore {
   private final CopyOnWriteArrayList<DiskStore> disks = new CopyOnWriteArrayList<>();
+
+  /// Guards the addition of a disk against the creation of one of its volumes on another disk.
   private final ReentrantLock adding = new ReentrantLock();
 
   /// The volumes that are being created, each with a future that completes when the attempt ends.
@@ -163,8 +165,9 @@ public final class Disks implements ChunkStore {
     }
   }
 
-  /// Creates a volume, unless a concurrent call has already done so. No lock is held while waiting
-  /// for a disk, so volumes can still be created on the other disks.
+  /// Creates a volume, unless a concurrent call has already done so. If another call is creating
+  /// it, this one waits for that call for up to `SLOW_THRESHOLD`, and then fails. No lock is held
+  /// while waiting for a disk, so volumes can still be created on the other disks.
   private void createOnce(VolumeId volume, VolumeEpoch epoch) {
     CompletableFuture<Boolean> attempt = new CompletableFuture<>();
     for (var other = claim(volume, attempt); other != null; other = claim(volume, attempt)) {
@@ -338,8 +341,8 @@ public final class Disks implements ChunkStore {
         .orElse(null);
   }
 
-  /// Returns how many more full volumes would fit on the disk. Ties go to the disk with fewer
-  /// volumes, because recently created volumes haven't used their space yet.
+  /// Returns how many more full volumes would fit on the disk. `bestDisk` breaks a tie in favour of
+  /// the disk with fewer volumes, because recently created volumes haven't used their space yet.
   private static long volumesThatFit(DiskStore disk) {
     return Math.floorDiv(bytesAboveHeadroom(disk.info()), disk.volumeBytes());
   }

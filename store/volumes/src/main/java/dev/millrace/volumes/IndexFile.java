@@ -27,8 +27,10 @@ import org.slf4j.LoggerFactory;
 /// files (*segments*).
 ///
 /// The saved index is only a cache. It is ignored if it is missing or damaged, has an unknown
-/// version, or describes different segments. If it is older than the segments, it is brought up to
-/// date by scanning the records beyond the segment lengths that it recorded.
+/// version, or describes different segments. To detect different segments, the manifest stores each
+/// segment's length and its random id (`nonce`), and a fingerprint of the last record that it
+/// covers. If the index is merely older than the segments, it is brought up to date by scanning the
+/// records beyond the recorded lengths.
 final class IndexFile {
   private static final Logger LOG = LoggerFactory.getLogger(IndexFile.class);
   private static final String NAME = "index";
@@ -197,9 +199,9 @@ final class IndexFile {
     }
   }
 
-  /// Returns the position and fingerprint by which a manifest identifies this record as the last
-  /// one that it covers. Returns null for a mark, which is a record that has no chunk and doesn't
-  /// affect the index.
+  /// Returns the position and fingerprint that a manifest stores for the last record that it
+  /// covers. Chunks and tombstones (deletion records) have one. Returns null for a mark, which is a
+  /// record that has no chunk and doesn't affect the index.
   static IndexManifest.@Nullable LastRecord lastRecord(Segment segment, RecordHeader header) {
     long offset = header.place().offset();
     return switch (header) {

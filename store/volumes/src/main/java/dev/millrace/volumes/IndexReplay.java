@@ -11,13 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Updates a volume's chunk index from the records found by scanning its data files (segments),
-/// following the rules in [DiskVolume]. An external merge sort groups the records of each chunk, so
-/// only a bounded number of them are in memory. The rest are spilled to temporary sorted files,
-/// called *runs*.
+/// following the rules in [DiskVolume]. An external merge sort groups the records by `local`, the
+/// chunk's id within the volume, so only a bounded number of them are in memory. The rest are
+/// spilled to temporary sorted files, called *runs*. If runs can't be written to the disk, the
+/// entries stay in memory for as long as the memory budget allows.
 ///
-/// During the sort, a tombstone is represented as a deletion entry with its target's sequence
-/// number and position. If runs can't be written to the disk, the entries stay in memory for as
-/// long as the memory budget allows.
+/// A *tombstone* is a record that deletes an earlier record, its *target*. During the sort, it is
+/// represented as a deletion entry that has the target's sequence number and position.
 final class IndexReplay implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IndexReplay.class);
   private static final int MAX_RUNS = 64;
@@ -158,9 +158,9 @@ final class IndexReplay implements AutoCloseable {
     }
   }
 
-  /// Decides a chunk's location: the newest record that no tombstone deletes. If a crash left one
-  /// of its other records without a tombstone, that record's segment is marked as unsettled, so
-  /// that the tombstone is written later.
+  /// Decides a chunk's location: the newest of its records that no tombstone deletes. The chunk's
+  /// other records are dead, and each should have a tombstone. If a crash left one without, its
+  /// segment is flagged with `mayHaveUntombstonedRecords`, so that the tombstone is written later.
   @GuardedBy("volume.lock")
   private void decide(long local, List<Location> records, List<TombstoneTarget> targets) {
     Location saved = volume.index.get(local);

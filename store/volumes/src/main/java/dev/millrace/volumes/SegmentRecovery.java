@@ -11,20 +11,23 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Recovers a segment file after a shutdown or crash, telling unfinished writes from damaged data.
+/// Recovers a segment (one of a volume's append-only data files) after a shutdown or crash, telling
+/// unfinished writes from damaged data.
 ///
-/// Each record header stores the offset up to which the file was durable when it was written. The
-/// highest such offset divides the file. Any error below it is damage, which is reported and left
-/// in place. Above it, a record is kept only if it is fully intact. It is then rewritten and
-/// synced, because a failed sync may have left it only in memory. Everything else there is wiped,
-/// so that no later scan mistakes it for a record, and the file is truncated after the last record.
+/// Each record header stores the offset up to which the file was durable when that record was
+/// written. The highest such offset divides the file in two:
+///
+/// - Below it, any error is damage, which is reported and left in place.
+/// - Above it, a record is kept only if it is fully intact. It is then rewritten and synced,
+///   because a failed sync may have left it only in memory. Everything else is wiped with zeros, so
+///   that no later scan mistakes it for a record, and the file is truncated after the last record.
 ///
 /// For example, a file has records A, B and C, and the headers of B and C show that it was durable
 /// through A. A crash left C half written. Recovery accepts A, verifies and rewrites B, and
 /// truncates the file after B.
 ///
 /// If bit rot coincides with a crash, an acknowledged record can be wiped as unfinished, because no
-/// later header shows that it was durable. The log identifies the record.
+/// later header shows that it was durable. The node's log identifies the record.
 final class SegmentRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentRecovery.class);
 

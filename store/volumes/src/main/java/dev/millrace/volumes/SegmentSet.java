@@ -192,8 +192,9 @@ final class SegmentSet {
     return bytes;
   }
 
-  /// Appends a mark record to each segment that needs one. A mark tells a scan without an index
-  /// that the records before it were durable. The marks are not synced.
+  /// Appends a *mark* record to each segment that needs one. If the segment is later scanned
+  /// without a saved index, a mark proves that the records before it were durable. The marks are
+  /// not synced.
   ///
   /// @return whether any mark was written
   boolean appendMarks() {

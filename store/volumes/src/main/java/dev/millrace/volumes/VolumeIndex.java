@@ -196,8 +196,8 @@ final class VolumeIndex {
     return new View(List.copyOf(changes.values()), runs);
   }
 
-  /// Returns a view that includes only the in-memory changes from id `from` onward, up to `chunks`
-  /// live chunks.
+  /// Returns a view for listing a page of chunks. It has all runs, but only the in-memory changes
+  /// from the id `from` onward, and ends those after `chunks` live chunks.
   View view(long from, int chunks) {
     int[] left = {chunks};
     return new View(

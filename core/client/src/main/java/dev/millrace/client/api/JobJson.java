@@ -33,11 +33,13 @@ import java.util.Set;
 
 /// Converts job requests, jobs and their progress to and from the JSON of the HTTP API.
 public final class JobJson {
-  /// Marks a request whose program uses features that release 0.1 lacks. That release would ignore
-  /// unknown fields inside the program, but it rejects this top-level field and prints its name.
+  /// Marks a request whose program uses features that release 0.1 lacks. That release would
+  /// silently ignore unknown fields inside the program. It rejects this unknown top-level field
+  /// instead, and prints the field's name.
   private static final String NEEDS_RELEASE_02 = "needsRelease0.2";
 
-  /// Marks a request whose program release 0.2 would misread, so that it refuses the request.
+  /// Marks a request whose program would be misread by release 0.2, so that such a node refuses the
+  /// request. The following fields do the same for later releases.
   private static final String NEEDS_RELEASE_03 = "needsRelease0.3";
 
   private static final String NEEDS_RELEASE_04 = "needsRelease0.4";
@@ -72,8 +74,9 @@ public final class JobJson {
 
   public static JsonObject of(JobRequest request) {
     JsonObject json = withOwner(request.owner());
-    // Automatic splitting alone doesn't need a newer release. A command without --split must still
-    // run on release 0.1, which splits its input by lines and shows that in the job's progress.
+    // `extended` means that the program uses a feature that release 0.1 lacks. Automatic splitting
+    // alone doesn't count, because a command without --split must still run on release 0.1. That
+    // release splits the input by lines, and shows this in the job's progress.
     if (request.program().withoutAutoCut().extended()) {
       json.with(NEEDS_RELEASE_02, true);
     }

@@ -29,13 +29,15 @@ import java.util.stream.Stream;
 /// The gateways that a saved login may use: the *named server*, which the user gave to `millrace
 /// login`, and the other gateways of its cluster. Thread-safe.
 ///
-/// A gateway that is already trusted lists the others with the fingerprints of their certificates,
-/// and the token is sent only to a server that presents one of these. Trusting the cluster's
-/// certificate authority wouldn't be safe, because it also certifies workers and storage nodes.
+/// A gateway that is already trusted lists the other gateways with the fingerprints of their
+/// certificates. The login's token is sent to another gateway only if it presents a listed
+/// certificate. Trusting the cluster's certificate authority wouldn't be safe, because it also
+/// certifies workers and storage nodes.
 ///
-/// The list is kept in the file `login-gateways` in the user's data directory. Besides a line for
-/// each gateway, it has the hash of the login's token, the time of the last update, the gateway to
-/// try first, and the named server's certificate if that server has left the cluster.
+/// The list is kept in the file `login-gateways` in the user's data directory. The file has a line
+/// for each gateway. It also holds the hash of the login's token, the time of the last update, and
+/// the gateway to try first. If the named server has left the cluster, its certificate is recorded
+/// as removed.
 final class LoginGateways implements GatewaySource {
   static final String FILE = "login-gateways";
 
@@ -109,9 +111,12 @@ final class LoginGateways implements GatewaySource {
             ServerTrust.context(presented -> verify(address, presented)), Optional.empty());
   }
 
-  /// Accepts any certificate in the gateway list. The named server may also present the certificate
-  /// that the user accepted or, if there is none, a publicly trusted one, unless that certificate
-  /// has left the cluster.
+  /// Checks the certificate that a server presents. Any certificate in the gateway list is
+  /// accepted.
+  ///
+  /// The named server may also present the certificate that the user accepted for it. If the user
+  /// accepted none, it may present a publicly trusted certificate. A certificate that is recorded
+  /// as removed from the cluster is refused in both cases.
   private synchronized void verify(URI address, ServerTrust.PresentedChain presented) {
     Fingerprint fingerprint = presented.fingerprint();
     if (listedFingerprints().containsValue(fingerprint.text())) {
@@ -173,6 +178,8 @@ final class LoginGateways implements GatewaySource {
     }
   }
 
+  /// Updates the gateway list and writes the file.
+  ///
   /// @param current the server's gateway list. If it is empty, the saved list is kept
   private synchronized void save(Map<URI, String> current) {
     if (!current.isEmpty()) {

@@ -14,9 +14,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Operations that report who can access which files, and revoke that access.
+/// Operations that report who can access which files, and revoke that access. In the names below,
+/// *end* means revoke, *withhold* means deny, and a *right* is a permission.
 public final class AccessOperations {
-  /// The mechanism that grants access.
+  /// The mechanism that grants access:
+  ///
+  /// - `POLICY` and `ACL`: a bucket policy or an ACL that names the account.
+  /// - `LINK`: a share link.
+  /// - `GROUP`: a permission granted to one of the account's groups.
+  /// - `RIGHT`: a permission granted to the account itself, or by one of its policies.
+  /// - `CLIENT_KEY`: the credential of a program that uses the ZeroMQ protocol.
+  /// - `VOLUNTEERS`: volunteer PCs, which receive the inputs of jobs that ask for them.
+  /// - `BACKUP`: backup snapshots, which anyone with the recovery key can read.
   public enum Basis {
     /// A policy or an ACL that is not limited to named accounts.
     PUBLIC,
@@ -70,9 +79,10 @@ public final class AccessOperations {
       rights = Collections.unmodifiableSet(new TreeSet<>(rights));
     }
 
-    /// Whether this entry should still be reviewed after `accounts` have lost their permissions.
-    /// That is so if the entry is active, and either gives one of those accounts access, or is a
-    /// policy or an ACL, which one of them may have set.
+    /// Whether this entry should still be reviewed after `accounts` have lost their permissions. A
+    /// suspended entry needs no review. An active entry needs one if it gives one of those accounts
+    /// access. It also needs one if it is a policy or an ACL, because one of those accounts may
+    /// have set it.
     public boolean remainsAfter(List<String> accounts) {
       return suspended.isEmpty()
           && (accounts.contains(who)
@@ -95,8 +105,11 @@ public final class AccessOperations {
   ///   permissions or is removed
   public record ListAccess(Optional<String> place, Optional<String> user, boolean onlyS3) {}
 
-  /// Identifies the entry to revoke in the report for `place`. File ACLs are revoked only within
-  /// that place.
+  /// A request to revoke the access that one entry grants.
+  ///
+  /// @param place the bucket, folder or file for which the entry was listed. One id stands for a
+  ///   grantee's ACLs on all files of a bucket, and only the ACLs within this place are revoked
+  /// @param id the entry's id in that report
   public record EndAccess(String place, String id) {}
 
   /// The capabilities, such as creating buckets or granting public access, that are denied to

@@ -12,8 +12,8 @@ import java.util.Optional;
 /// Operations that permanently erase files, together with everything that Millrace has derived from
 /// them. The *named files* are those that the request asks to erase.
 public final class EraseOperations {
-  /// How closely an item is related to the files being erased. An erasure destroys all groups up to
-  /// a chosen one.
+  /// How closely an item is related to the files being erased, from the closest to the least close.
+  /// An erasure destroys the items in the chosen group and in all groups before it.
   public enum Group {
     /// The item derives only from the named files.
     OWN,

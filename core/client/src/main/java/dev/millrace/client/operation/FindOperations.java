@@ -30,7 +30,7 @@ public final class FindOperations {
       Optional<String> after,
       int limit,
       Optional<Boolean> deleted) {
-    /// A search among the current files.
+    /// Creates a search among the current files.
     public Find(
         Optional<String> words,
         Optional<String> in,

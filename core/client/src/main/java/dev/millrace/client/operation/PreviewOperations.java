@@ -29,15 +29,16 @@ public final class PreviewOperations {
 
   public record ChangedKeys(List<ObjectKey> keys) {}
 
-  /// A file that is about to appear at a key.
+  /// A file that a copy or a restore is about to put at a key.
   ///
-  /// @param source the version to copy there; absent to restore the key from the trash. Omit the
-  ///   version id for a current version
+  /// @param source the version to copy there, or absent to restore the key from the trash. To copy
+  ///   a file's current version, omit the version id
   public record Arrival(ObjectKey key, Optional<ObjectRef> source) {}
 
   /// The files that a copy or a restore would put in one bucket.
   ///
-  /// @param undoneMillis when undoing a deletion, its time. Access that existed then isn't reported
+  /// @param undoneMillis the time of the deletion, if the request undoes one. Access to the files
+  ///   that already existed at that time isn't reported as new
   public record Arrivals(BucketName bucket, List<Arrival> files, Optional<Long> undoneMillis) {}
 
   /// The results that a job or a rule would store.

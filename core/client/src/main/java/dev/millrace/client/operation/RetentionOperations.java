@@ -78,10 +78,14 @@ public final class RetentionOperations {
       this(bucket, oldVersionsMillis, byRequests, periodMillis, List.of());
     }
 
-    /// Lists everything that limits how long current or old versions are kept, as phrases.
+    /// Returns a phrase for each limit on how long current or old versions are kept. The phrases of
+    /// the lifecycle rules come first.
     ///
-    /// @param byKeepRule the phrase for the keep rule alone. If that rule sets no limit, the phrase
-    ///   is included only for the versions that no lifecycle rule covers
+    /// If there are no such rules, the result is just `byKeepRule`. Otherwise `byKeepRule` is added
+    /// as "at most" if the keep rule sets a limit. If it sets none, it is added as "all others",
+    /// unless a lifecycle rule already covers all versions.
+    ///
+    /// @param byKeepRule the phrase that describes the keep rule alone, such as "Forever"
     public List<String> limits(boolean oldVersions, String byKeepRule) {
       List<LifecycleLimit> limits =
           lifecycle.stream().filter(it -> it.oldVersions() == oldVersions).toList();
@@ -131,9 +135,9 @@ public final class RetentionOperations {
   public record OldVersion(
       BucketName bucket, ObjectKey key, VersionId version, VersionId current) {}
 
-  /// Exempts a version, or the current one, from its bucket's keep rule until a given time.
-  /// Requires the read and share permissions. If downloads don't extend the version's life, it also
-  /// requires permission to set the rule.
+  /// A request to exempt a version from its bucket's keep rule until a given time. If `version` is
+  /// absent, it applies to the current version. It requires the read and share permissions. Unless
+  /// the bucket's rule is `byRequests`, it also requires permission to set that rule.
   public record KeepVersion(
       BucketName bucket, ObjectKey key, Optional<VersionId> version, long untilMillis) {}
 

@@ -22,7 +22,10 @@ public final class SignInOperations {
   public record SignInMethods(boolean ldap, Optional<String> openId) {}
 
   /// A change to a profile. Absent fields keep their values, and an empty string removes a value.
-  /// `user` is as in [OfUser]. Only administrators can change an email address.
+  /// Only administrators can change an email address.
+  ///
+  /// @param user the account to change, or absent for the caller's own. Only administrators may
+  ///   select another account (see [OfUser])
   public record SetProfile(
       Optional<String> user, Optional<String> fullName, Optional<String> email) {}
 

@@ -26,12 +26,13 @@ public final class TrashOperations {
   /// Folders that were deleted together.
   public record Deletion(Paths folders, Period period) {}
 
-  /// A request to permanently remove all versions of the deleted files in a scope. One call
-  /// examines up to 500 keys.
+  /// A request to permanently remove all versions of the deleted files at a path or in a folder.
+  /// One call examines up to 500 keys.
   ///
   /// @param after [Purged#next] of the previous call
-  /// @param plannedMillis [PurgePlan#untilMillis], to carry out that plan. If it is absent, a
-  ///   deleted file is kept when a newer file has the same name
+  /// @param plannedMillis the [PurgePlan#untilMillis] of a preview, so that the purge does what
+  ///   that preview showed. If it is absent, a deleted file is kept when a newer file has the same
+  ///   name
   public record Purge(KeyScope scope, Optional<String> after, Optional<Long> plannedMillis) {
     public Purge(KeyScope scope, Optional<String> after) {
       this(scope, after, Optional.empty());

@@ -21,12 +21,13 @@ public final class UseOperations {
   /// @param any whether there is an analysis, or a link in any state
   public record Uses(List<Link> links, long otherLinks, boolean any) {}
 
-  /// Names up to 2,000 files and folders of a bucket.
+  /// A list of up to 10,000 files and folders in one bucket.
   ///
-  /// @param paths keys; for a folder, a prefix that is empty or ends with `/`
+  /// @param paths the key of each file, or the prefix of each folder. A prefix is empty or ends
+  ///   with `/`
   public record Paths(BucketName bucket, List<String> paths) {}
 
-  /// Names up to 2,000 files of a bucket.
+  /// A list of files in one bucket. `FIND_ANALYSES` accepts up to 10,000.
   public record OfFiles(BucketName bucket, List<ObjectKey> keys) {}
 
   /// The analysis of each file's current content, by key. Files without one are omitted.

@@ -170,10 +170,14 @@ final class ApiClient implements NodeDispatcher {
   }
 
   /// Requests an object's content. A node on this machine can write the content directly into a
-  /// local file, instead of sending it. Unless such a node rejects the request, it first only
-  /// describes the version, and waits for [Reply#sendTargetFile] to supply the file.
+  /// local file, instead of sending it.
   ///
-  /// @param shared false to have the content sent immediately, even by a node on this machine
+  /// That takes two steps. The node first sends an interim response (103) that only describes the
+  /// version. It then waits, with the request body still open, until [Reply#sendTargetFile] tells
+  /// it which file to write.
+  ///
+  /// @param shared whether to offer such a local file. If false, even a node on this machine sends
+  ///   the content immediately
   Reply download(Call call, boolean shared) {
     Call local =
         !shared || call.method().equals("HEAD")
@@ -183,6 +187,9 @@ final class ApiClient implements NodeDispatcher {
     return send(call, local, NO_BODY, 0);
   }
 
+  /// Sends a request, on an idle connection if there is one. If that connection fails before any
+  /// response arrives, a repeatable request is sent again on a new connection.
+  ///
   /// @param local the request to send instead of `call` if the node is on this machine
   private Reply send(Call call, Call local, byte[] body, int length) {
     HttpConnection reused = connections.takeIdle(call.repeatable());
@@ -234,7 +241,8 @@ final class ApiClient implements NodeDispatcher {
     private final HttpConnection connection;
     private final String method;
 
-    /// Whether the request body is still open.
+    /// Whether the request body is still open, which is the case while a local file is being shared
+    /// with the node.
     private boolean requestBodyOpen;
 
     private HttpReply response;
@@ -411,7 +419,7 @@ final class ApiClient implements NodeDispatcher {
   /// Whether a server responded to the TLS handshake with something other than TLS.
   static boolean respondedWithoutTls(IOException e) {
     return e instanceof SSLException
-        // house: the JDK has no type for this, and does not translate it
+        // house: only this message identifies the error, and the JDK doesn't translate it
         && String.valueOf(e.getMessage()).contains("unrecognized SSL message");
   }
 

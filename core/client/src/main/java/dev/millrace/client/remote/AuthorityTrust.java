@@ -34,9 +34,11 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /// Verifies a gateway's HTTPS certificate for a caller that holds the API token. The certificate
-/// must be issued by the cluster's certificate authority. If that authority isn't known yet, it is
-/// accepted once the gateway uses the token to prove that the authority is genuine. The token is
-/// not sent before then. Thread-safe.
+/// must be issued by the cluster's certificate authority. Thread-safe.
+///
+/// If that authority isn't known yet, the gateway must first prove that the authority is genuine.
+/// It sends a value derived from the token and the authority's fingerprint, which only a holder of
+/// the token can compute. The client doesn't send the token before it has checked this proof.
 public final class AuthorityTrust implements TlsChoice {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
   private static final int PROOF_BYTES = 256;

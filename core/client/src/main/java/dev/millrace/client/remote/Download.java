@@ -11,8 +11,8 @@ import java.io.OutputStream;
 import java.util.function.LongFunction;
 
 /// Copies a response body to a sink, and requests the remainder if the connection breaks. A node
-/// that fails mid-response also breaks the connection. It reports the reason when the remainder is
-/// requested, and that error is passed to the caller.
+/// that fails in the middle of a response also breaks the connection. The node then reports its
+/// error in response to the request for the remainder, and that error is passed to the caller.
 final class Download {
   /// The download gives up on a node after this many consecutive broken connections with no
   /// progress.

@@ -56,7 +56,8 @@ final class GatewayFailover implements NodeDispatcher {
           throw e;
         }
         tried.add(api);
-        // An error from a gateway that handled the call is more useful than a connection failure.
+        // Keep an earlier error if this gateway couldn't be reached, because an error from a
+        // gateway that handled the call is more useful.
         errorToReport =
             errorToReport != null && e.getCause() instanceof ApiClient.NotConnected
                 ? errorToReport

@@ -75,8 +75,8 @@ final class RemoteFiles implements Files {
     PutRequest withVersionId =
         !api.failsOver() || request.version().isPresent() ? request : request.as(newVersion());
     RemotePut put = new RemotePut(withVersionId, body);
-    // Only a put with a version id is safe to repeat. A put can lack one and still fail over,
-    // because the client may learn of a second gateway while it runs.
+    // Only a put with a version id is safe to repeat. A put that started without one may still be
+    // offered a retry, because the client can learn of a second gateway while the put runs.
     BooleanSupplier repeatable = () -> withVersionId.version().isPresent() && put.rewind();
     try {
       return api.attempt(repeatable, put::run);

@@ -37,7 +37,8 @@ final class RemoteObject implements OpenObject {
   /// @param nodes all gateways, used to fetch the remainder if `api` fails
   /// @param api the gateway to download from
   RemoteObject(NodeDispatcher nodes, ApiClient api, ObjectRef ref, ByteRange range) {
-    // A download can't fail over while the node is writing directly to the file.
+    // Let the node write directly to the local file only if there is no other gateway, because such
+    // a download can't fail over.
     this(nodes, api, api.download(call(ref, range), !nodes.failsOver()), ref, range);
   }
 

@@ -28,11 +28,15 @@ import java.util.Optional;
 
 /// Performs one upload, in one of three ways.
 ///
-/// A body that fits in the first block is sent whole, with its length. A longer body is sent with
-/// chunked encoding after the node responds with `100 Continue`. Its expected length goes in a
-/// separate header, so the node checks the length just as it does for an in-process caller, and a
-/// source that fails breaks the connection before the body ends. A large local file is passed to a
-/// node on the same machine by its path alone.
+/// - A body that fits in the first block is sent whole, with its length.
+///
+/// - A longer body is sent with chunked encoding, after the node responds with `100 Continue`. Its
+///   expected length goes in a separate header, so the node checks the length just as it does for
+///   an in-process caller. If reading the source fails, the connection is broken before the body
+///   ends.
+///
+/// - If the node is on the same machine, a large local file is *shared*: only its path is sent, and
+///   the node reads the file itself.
 final class RemotePut {
   private static final int BLOCK_BYTES = (int) (256 * ByteUnits.KIB);
 

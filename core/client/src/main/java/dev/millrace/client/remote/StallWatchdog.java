@@ -22,9 +22,9 @@ final class StallWatchdog {
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(5);
 
-  /// How many probes must fail before a transfer is aborted. A transfer can saturate the network
-  /// link and cause probes to be lost, and socket buffers hide its progress. A transfer that is
-  /// visibly making progress is never aborted.
+  /// How many probes must fail before a large transfer is aborted. One isn't enough, because a
+  /// transfer can saturate the network link and cause probes to be lost, while socket buffers hide
+  /// its progress. A transfer that is visibly making progress is never aborted.
   private static final int PROBES_IN_A_TRANSFER = 3;
 
   /// How many probes must fail if there is no other node to try. Aborting would then only fail the

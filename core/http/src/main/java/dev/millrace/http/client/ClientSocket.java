@@ -119,7 +119,7 @@ public final class ClientSocket implements WebSocket.Listener, TextSocket {
       listener.closed("a message is too large");
       return null;
     }
-    message.append(part.toString()); // A buffer would be appended one character at a time.
+    message.append(part.toString()); // Faster than appending a buffer, which goes char by char.
     if (last) {
       listener.received(message.toString());
       message.setLength(0);

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The connections to one node. Idle connections are kept for a while and reused. Thread-safe.
 public final class ConnectionPool implements AutoCloseable {
-  /// The maximum number of idle connections. It is high because calls that wait for the same Raft
-  /// log entry all finish at once. If the pool couldn't keep all their connections, each entry
-  /// would cause new TLS handshakes.
+  /// The maximum number of idle connections. Many concurrent calls can be waiting for the same Raft
+  /// log entry, and they all finish at once when it commits. If the pool couldn't keep all their
+  /// connections, the next calls would need new TLS handshakes after every entry.
   private static final int MAX_IDLE = 64;
 
   /// A running, reachable node accepts a connection and completes TLS within this time, even under
@@ -36,8 +36,8 @@ public final class ConnectionPool implements AutoCloseable {
   /// new one.
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// No new connection is opened for this long after [#breakAll]. The kernel of a stopped node
-  /// still accepts connections, so each retried call would hang again.
+  /// No new connection is opened for this long after [#breakAll]. If a node's process is suspended,
+  /// its kernel still accepts connections, so each retried call would hang again.
   private static final long RECONNECT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private record Idle(HttpConnection connection, long sinceNanos) {}
@@ -109,7 +109,8 @@ public final class ConnectionPool implements AutoCloseable {
 
   /// Opens a new connection.
   ///
-  /// @param timeout the timeout, which is capped at five seconds unless the machine is overloaded
+  /// @param timeout the timeout. It is capped at `CONNECT_TIMEOUT`, which `Clock.stretch` lengthens
+  ///   while this machine is overloaded
   public HttpConnection connect(Duration timeout) throws IOException {
     synchronized (this) {
       checkOpen();

@@ -38,8 +38,8 @@ public final class HttpConnection implements AutoCloseable {
   private boolean ended;
   private boolean upgraded;
 
-  /// When this call last sent or received bytes of a large or chunked body, or 0 if it hasn't yet.
-  /// The chunks may be mere progress reports about a file that the node is transferring.
+  /// When the current call last sent or received bytes of a large or chunked body, or 0 if it
+  /// hasn't yet. A chunk counts even if it only reports the node's progress with a file.
   private volatile long lastTransferNanos;
 
   /// @param local whether the transport is a Unix-domain socket

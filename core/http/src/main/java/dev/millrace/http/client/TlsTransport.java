@@ -35,9 +35,12 @@ final class TlsTransport implements Transport {
     this.out = new BufferedOutputStream(tls.getOutputStream(), RECORD_BYTES);
   }
 
+  /// Connects to a server and completes the TLS handshake.
+  ///
   /// @param atMost the timeout for connecting and the handshake together
-  /// @param first whether this is the first handshake, which is slow while the TLS classes load. It
-  ///   may take up to 30 seconds, provided that the server is never silent for twice `atMost`
+  /// @param first whether this is the first handshake, which is slow while the TLS classes load.
+  ///   The timeout is then 30 seconds instead, but the handshake still fails if the server is
+  ///   silent for twice as long as `atMost`
   static TlsTransport connect(
       TlsChoice.Settings settings, String host, int port, Duration atMost, boolean first)
       throws IOException {

@@ -241,7 +241,7 @@ public sealed interface CatalogCommand<R>
   /// [#CONDEMNED_DAYS], and condemning a chunk again renews it. Returns the chunks that are now
   /// condemned, skipping any that a version or job references or that are listed as garbage.
   record CondemnChunks(List<ChunkId> chunks) implements CatalogCommand<Set<ChunkId>> {
-    /// How long the mark is kept. Writers that started before it are rejected even after that.
+    /// How long the mark is kept. A writer that began before the mark is rejected even later.
     public static final int CONDEMNED_DAYS = 30;
 
     public CondemnChunks {
@@ -327,8 +327,8 @@ public sealed interface CatalogCommand<R>
 
   /// Task results inherited from an earlier job, so that those tasks need not run again.
   ///
-  /// @param answer the version that holds the results' chunks. Its data key becomes the session key
-  /// @param results in the form in which the new job's own tasks would return them
+  /// @param answer the version that holds their chunks. The new job encrypts with its data key
+  /// @param results the results, in the form in which the new job's own tasks would return them
   record TakeOver(ObjectRef answer, List<TaskResult> results) {
     public TakeOver {
       results = List.copyOf(results);
@@ -553,7 +553,7 @@ public sealed interface CatalogCommand<R>
   /// PRECONDITION_FAILED when the job has not failed, or kept no tasks.
   record RetryJob(JobId id) implements CatalogCommand<Job> {}
 
-  /// Deletes the record of an ended job, its history and its recorded answer. Fails with
+  /// Deletes the record of an ended job, its history and its recorded result. Fails with
   /// NO_SUCH_JOB; with PRECONDITION_FAILED when the job has not ended, or when a version or another
   /// job still refers to it ([CatalogQuery.JobsInUse]).
   record ForgetJob(JobId id) implements CatalogCommand<Done> {}

@@ -118,7 +118,8 @@ public sealed interface CatalogQuery<R> {
   }
 
   /// Like [ListJobs], but skips jobs that don't match the filter. The caller must apply the filter
-  /// too, because a catalog skips nothing if its job index is incomplete or it runs release 0.2.
+  /// too, because the catalog returns all jobs while its job index is incomplete, or if the master
+  /// runs release 0.2.
   record FindJobs(JobFilter filter, Optional<JobId> before, int limit)
       implements CatalogQuery<Page<Job>> {
     public FindJobs {
@@ -171,8 +172,9 @@ public sealed interface CatalogQuery<R> {
   /// their number.
   record FindResult(Sha256 result) implements CatalogQuery<Optional<RecordedResult>> {}
 
-  /// Lists published jobs that have the same program and arguments (the same *kin* key) and
-  /// reusable parts, newest first.
+  /// Lists the published jobs whose output parts a new job could reuse, newest first.
+  ///
+  /// @param kin a key that is equal for all jobs with the same program and arguments
   record FindReusableJobs(Sha256 kin, Optional<JobId> before)
       implements CatalogQuery<Page<ReusableJob>> {}
 
@@ -182,9 +184,9 @@ public sealed interface CatalogQuery<R> {
   /// @param answer the existing version that contains the output of the job's pieces
   record ReusableJob(Job job, StoredVersion answer, AnswerParts parts) {}
 
-  /// Returns the subset of up to 1,000 jobs whose records can't be deleted. A job is in use while a
-  /// version that it created, or a copy of one, exists, or while another job that reused or read
-  /// its result exists.
+  /// Takes up to 1,000 jobs, and returns those whose records can't be deleted. A job is in use as
+  /// long as any of the following exists: a file version that it created, a copy of such a version,
+  /// or another job that reused or read its result.
   record JobsInUse(List<JobId> jobs) implements CatalogQuery<Set<JobId>> {
     public JobsInUse {
       jobs = List.copyOf(jobs);
@@ -192,9 +194,9 @@ public sealed interface CatalogQuery<R> {
     }
   }
 
-  /// Finds the first current version that a job created, or a copy of one under any name. The page
-  /// is marked as last if there are no others. Only the leader sends this query, to its own
-  /// catalog.
+  /// Finds the first current file version that a job created, or that is a copy of such a version
+  /// under any name. The page holds that one version, and is marked as last if there are no others.
+  /// Only the leader sends this query, to its own catalog.
   record FindJobFile(JobId job) implements CatalogQuery<Page<StoredVersion>> {}
 
   /// Lists the versions under a prefix that have an ACL, in listing order. Each page scans a

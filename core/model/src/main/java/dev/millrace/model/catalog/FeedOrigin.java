@@ -9,13 +9,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Identifies who is making a change to a file, for the change's entry in its bucket's log of
-/// changes ([FeedEntry]). The origin is bound to the thread that serves a request. To reach the
-/// catalog, it is attached to the command as a key-value record, which the same command deletes
-/// again, so that nothing is left stored.
+/// changes ([FeedEntry]). The origin is bound to the thread that serves a request.
 ///
-/// @param principal the account name, or empty for a job or a background task
-/// @param address the client's address, which may be empty
-/// @param creation the entry type for a new version, if the type can't be inferred from the command
+/// To send the origin to the catalog, `attachTo` adds two record changes to the command. The first
+/// writes the origin as a key-value record, and the second deletes that record again. The catalog
+/// reads the origin from the command, and nothing is left stored.
 public record FeedOrigin(String principal, String address, Optional<FeedEntry.Type> creation) {
   public static final FeedOrigin NONE = new FeedOrigin("", "", Optional.empty());
 

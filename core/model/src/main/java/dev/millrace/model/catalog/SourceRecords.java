@@ -31,9 +31,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Defines the catalog's key-value records ([StoredRecord]) that list the sources of a job or a
-/// copy, that is, the versions from which it took its data. The records outlive those versions, so
-/// that erasing a file can follow a chain of derived files even if an intermediate file no longer
-/// exists.
+/// copy, that is, the file versions from which it took its data. The records outlive those
+/// versions, so that erasing a file can follow a chain of derived files even if an intermediate
+/// file no longer exists.
 ///
 /// A record's key is the id of the job or copy, a `/`, and a number. Its value is a sequence of up
 /// to 1,000 sources in this layout, with sizes in bytes and numbers in big-endian order:
@@ -43,16 +43,16 @@ import java.util.stream.Collectors;
 /// | producer 16 | mark 4 | chunk 16 |
 /// ```
 ///
-/// The last three parts are optional (see `Source`). `fields` is 1 if there is a producer, or 2 if
-/// there is also a mark, plus 4 if there is a chunk. Marks and chunks are written only from data
-/// format 11 on.
+/// The last three parts are optional, and `Source` explains them. The `fields` byte says which are
+/// present. It is 0 for no producer, 1 for a producer alone, and 2 for a producer and a mark. If
+/// there is a chunk, 4 is added. Marks and chunks are written only from data format 11 on.
 public final class SourceRecords {
   /// The kind of the records for jobs. From data format 9 on, the catalog writes them when it
   /// accepts a job, and deletes them with the job.
   public static final String OF_JOB = "sources-of-job";
 
-  /// The kind of the records for copies whose bytes were written again. The first entry of each
-  /// value is the copy itself.
+  /// The kind of the records for copies that have their own data, instead of sharing the original's
+  /// chunks. The first entry of each value is the copy itself.
   public static final String OF_COPY = "sources-of-copy";
 
   private static final int MAX_SOURCES_PER_RECORD = 1000;
@@ -159,9 +159,9 @@ public final class SourceRecords {
         : Optional.empty();
   }
 
-  /// Returns the jobs whose results have copies that don't record the job as their producer. Only
-  /// these records link such a copy to its job, so the catalog itself can't tell that the job is
-  /// still in use.
+  /// Returns the jobs whose results were copied, where the copy doesn't record the job as its
+  /// producer. Only these records link such a copy to its job, so the catalog's own check for jobs
+  /// in use would miss them.
   public static Set<JobId> copiedJobs(
       Function<CatalogQuery.ListRecords, Page<StoredRecord>> catalog) {
     return CatalogQuery.ListRecords.all(catalog, OF_COPY, "")

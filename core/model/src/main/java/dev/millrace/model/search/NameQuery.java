@@ -13,11 +13,16 @@ import java.util.regex.Pattern;
 
 /// A search query for file and folder names. Immutable.
 ///
-/// The query consists of terms, which match in any order, ignoring case and accents. A term with
-/// `*` or `?` is a [KeyPattern] for the whole name, or for the end of the path if it contains `/`.
-/// Any other term is a word, which matches any part of the name, or the start of a word in a parent
-/// folder's name. At least one term must match the name itself, so that finding a folder doesn't
-/// also return all its files. A name that contains the whole query always matches.
+/// The query consists of terms, which match in any order, ignoring case and accents. There are two
+/// kinds of term:
+///
+/// - A term with `*` or `?` is a [KeyPattern]. It must match the whole name or, if it contains `/`,
+///   the end of the path.
+/// - Any other term is a word. It may match any part of the name, or the start of a word in a
+///   parent folder's name.
+///
+/// At least one term must match the name itself, so that finding a folder doesn't also return all
+/// its files. A name that contains the whole query always matches.
 public final class NameQuery {
   private static final int MAX_TERMS = 32;
   private static final String SEPARATORS = " _-.,;:/()[]'";
@@ -167,9 +172,9 @@ public final class NameQuery {
     return false;
   }
 
-  /// Whether the word occurs at this position, ignoring separators. Separators that the user didn't
-  /// type are skipped only if the match starts at a word boundary: `westernblot` finds
-  /// `western_blot`, but `rat` does not find `for_atp`.
+  /// Whether the word occurs in `path` at the index `from`, ignoring separators. Separators that
+  /// the user didn't type are skipped only if the match starts at a word boundary: `westernblot`
+  /// finds `western_blot`, but `rat` does not find `for_atp`.
   private static boolean occursAt(String word, String path, int from, boolean beginsWord) {
     int at = from;
     for (int i = skipSeparators(word, 0); i < word.length(); i = skipSeparators(word, i + 1)) {
@@ -186,9 +191,10 @@ public final class NameQuery {
     return true;
   }
 
-  /// Whether the character at `at` is a separator between digits that must not be ignored. A dot or
-  /// comma always is, as in `1.5`. Any other separator is ignored only if it has at least two
-  /// digits on each side: it matters in `1-12`, but not in `2026-03`.
+  /// Whether the character at `at` separates two numbers, and so must not be ignored in a match. A
+  /// dot or comma between digits always does, as in `1.5`. Any other separator between digits does
+  /// unless it has at least two digits on each side: the dash counts in `1-12`, but is ignored in
+  /// `2026-03`.
   private static boolean dividesNumbers(String text, int at) {
     return isDigit(text, at - 1)
         && isDigit(text, at + 1)
@@ -212,7 +218,9 @@ public final class NameQuery {
     return c < 'a' && SEPARATORS.indexOf(c) >= 0;
   }
 
-  /// A pattern, and the pieces of it that every match contains.
+  /// A wildcard pattern in which spaces, `_` and `-` are interchangeable.
+  ///
+  /// @param pieces the literal parts of the pattern, which every matching path contains
   private record Glob(KeyPattern pattern, List<String> pieces) {
     static Glob of(String term) {
       return new Glob(

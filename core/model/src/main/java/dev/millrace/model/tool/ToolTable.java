@@ -6,10 +6,11 @@ import java.util.Map;
 /// equivalents (instructions) don't declare. In each list, options before the `|` are accepted
 /// anyway, and options after it are unsupported.
 ///
-/// Each option is written as `LETTER,LONG-NAME`, and either part may be missing. A trailing `=`
-/// means that it takes a value, and `?` that its long form may have a value attached. `#` stands
-/// for a number after a hyphen. An entry that uses the long name of a declared option adds an alias
-/// for that option.
+/// Options are separated by spaces. Each is written as `LETTER,LONG-NAME`, and either part may be
+/// missing. A trailing `=` means that the option takes a value, so `f,file=` stands for `-f FILE`
+/// and `--file=FILE`. A trailing `?` means that its long form may have a value attached. `#` stands
+/// for a number after a hyphen, as in `head -5`. An entry that uses the long name of a declared
+/// option adds an alias for that option.
 final class ToolTable {
   private static final String CHECKSUM =
       "algorithm="

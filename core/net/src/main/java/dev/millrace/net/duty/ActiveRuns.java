@@ -11,9 +11,9 @@ import java.util.Map;
 /// that have stopped making progress. A run's *subject* is the item that it works on, such as a
 /// rule or a disk. Thread-safe.
 final class ActiveRuns {
-  /// The longest interval between two calls that counts in full. Some background task starts every
-  /// few seconds, so a longer gap means that the process was suspended, and the excess doesn't
-  /// count towards a run's timeout.
+  /// The most that the awake clock advances between two calls of `advanceAwakeClock`. Some
+  /// background task starts every few seconds, so a longer gap means that the process was
+  /// suspended. The excess doesn't count towards a run's timeout.
   private static final Duration MAX_GAP = Duration.ofSeconds(15);
 
   private record Active(Duty duty, String subject, long progressNanos) {}

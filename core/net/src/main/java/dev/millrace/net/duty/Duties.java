@@ -24,7 +24,8 @@ import java.util.function.Supplier;
 /// their outcomes. Thread-safe. See decisions 129 and 233.
 ///
 /// A duty's *step* is the code that runs once per period. Some duties have a separate step for each
-/// *subject*, such as each rule or each disk.
+/// *subject*, such as each rule or each disk. The empty subject `""` stands for the duty as a
+/// whole.
 ///
 /// A step reports a failure by throwing, or through [DutyRun]. It is then retried within a minute,
 /// regardless of its period. UNSUPPORTED doesn't count as a failure, because such a step is waiting
@@ -75,9 +76,9 @@ public final class Duties {
     this.preferred = preferred;
   }
 
-  /// Returns a view that checks the catalog to see whether the store is paused, as it is after a
-  /// restore from a backup. Duties that must wait during a pause can be run only through such a
-  /// view.
+  /// Returns a view of these duties that can check the catalog to see whether the store is paused,
+  /// as it is after a restore from a backup. A duty that must not run during a pause can be started
+  /// only through such a view.
   public Duties withCatalog(Catalog store) {
     return new Duties(clock, states, catalogWakeups, Optional.of(store), preferred);
   }
@@ -171,8 +172,9 @@ public final class Duties {
       Duty duty, String subject, Runnable step, BooleanSupplier closed) {
     if (states.claim(duty, subject)) {
       try {
-        // Check after claiming the subject. Closing the duty interrupts the subject's previous
-        // step, which releases its claim, and no new step may start then.
+        // Check `closed` only after claiming the subject. The claim may have succeeded because the
+        // duty was closed, which interrupted the subject's previous step. No new step may start in
+        // that case.
         if (!closed.getAsBoolean()) {
           run(duty, subject, step, closed);
         }
@@ -290,8 +292,9 @@ public final class Duties {
           : run.wakeup();
     }
 
-    /// Sleeps for at least `pause`. If there is an `event`, also waits until it is signalled or its
-    /// fallback timeout expires.
+    /// Sleeps for `pause`, which is shortened slightly so that different duties wake up together.
+    /// If there is an `event`, this also waits until the event is signalled or its fallback timeout
+    /// expires.
     private void sleep(Duration pause, Optional<Wakeup> event) throws InterruptedException {
       long startNanos = Clock.system().nanoTime();
       if (event.isPresent()) {

@@ -105,7 +105,8 @@ final class ClusterMapCache {
   }
 
   /// Adopts a map if it is newer than the current one. The map must be complete and its signature
-  /// already verified. A change that affects only liveness isn't written to disk.
+  /// already verified. The map is written to disk only if its registry revision or its lineage (the
+  /// catalog's restore count) has changed, so a change that affects only liveness isn't written.
   void adoptIfNewer(SignedMap signed) {
     CachedMap next = CachedMap.of(signed);
     ClusterMap map = next.notice().map();

@@ -22,12 +22,14 @@ import java.util.stream.Collectors;
 
 /// Detects live cluster members that this node can't connect to or send data to. Thread-safe.
 ///
-/// The leader only knows which nodes it hears from itself, so it can't see a partition between two
-/// other nodes. A check opens a TCP connection to the member's data port. The remote kernel accepts
-/// the connection, so a process that is merely busy still passes. The check then sends a request
-/// that fills a few packets, which the member rejects. The check fails if that request gets no
-/// response while a tiny one does, as happens when the network drops large packets because of a
-/// wrong MTU.
+/// The leader only knows which nodes it can hear from, so it can't see a partition between two
+/// other nodes. Each node therefore checks the others, in two steps:
+///
+/// 1. It opens a TCP connection to the member's data port. The remote kernel accepts the
+///    connection, so a process that is merely busy still passes.
+/// 2. It sends a request that fills a few packets, and expects an error response. The check fails
+///    if this request gets no response while a tiny one does. That happens when the network drops
+///    large packets because of a wrong MTU.
 public final class ConnectionChecks implements Registration {
   private static final Duration TIMEOUT = Duration.ofMillis(1500);
 

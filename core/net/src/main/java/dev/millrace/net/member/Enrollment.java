@@ -37,6 +37,10 @@ import java.util.Set;
 /// once in the node's lifetime. Both operations store the node's keys, its certificates and the
 /// cluster map (the list of members) in the folder that [Membership] opens. Both can be repeated
 /// after a crash at any point.
+///
+/// That folder is in the node's *home*, its data directory. From data format 11 on, it also records
+/// the id of the last join token and a fingerprint of the home, which are used to detect a cloned
+/// home.
 public final class Enrollment {
   private Enrollment() {}
 
@@ -69,6 +73,8 @@ public final class Enrollment {
   /// Creates a new cluster's certificate authorities and its first map, with this node as the only
   /// master. The first leader writes them to the catalog. Does nothing if the node is already a
   /// member.
+  ///
+  /// @param lineage a number that increases whenever the catalog is restored
   public static void createCluster(
       MemberSettings settings,
       ClusterId cluster,
@@ -106,9 +112,9 @@ public final class Enrollment {
         authorities.sign(new SignedMap.Notice(map, 1, 0)));
   }
 
-  /// Joins the cluster that issued a token. A node that already belongs to that cluster only
-  /// fetches the map, and only if the token lists a master at an address that the node doesn't
-  /// know.
+  /// Joins the cluster that issued a token. If the node already belongs to that cluster, it isn't
+  /// admitted again. It is checked for being a clone, and it fetches the current map if the token
+  /// lists a master at an address that the node doesn't know.
   ///
   /// @param roles the requested roles, or empty for all that the token allows
   /// @throws MillraceException the cluster's rejection; INVALID_ARGUMENT for a malformed token;
@@ -151,11 +157,16 @@ public final class Enrollment {
     return new Joined(map.cluster(), own.map(Member::roles).orElse(Set.of()), warnings);
   }
 
-  /// Prevents two machines from running as the same node, as happens when a node's home (its data
-  /// directory) is cloned. It applies only if an existing member runs a join command at a new
-  /// address. The command is rejected if it gives another machine name. Unless the masters have
-  /// moved too, it is also rejected if the home is a copy, or if it is on another host and uses a
-  /// new join token. The original home may repeat its original join command at a new address. See
+  /// Prevents two machines from running as the same node, as happens when a node's home is cloned.
+  /// The check applies only if a member that has started before (its generation isn't 0) runs a
+  /// join command at a new address. The command is rejected in these cases:
+  ///
+  /// - It gives a different machine name.
+  /// - The home's fingerprint shows that the home is a copy.
+  /// - The node is on another host, and uses a different join token that hasn't expired.
+  ///
+  /// The last two cases are allowed if the token is new and shows that the masters have moved too.
+  /// The original home may always repeat its original join command at a new address. See
   /// `docs/design/membership-and-repair.md`.
   ///
   /// @return a warning if the node is allowed to continue on another host
@@ -237,7 +248,7 @@ public final class Enrollment {
   }
 
   /// Loads or creates the node's keys. They are made durable before first use, so that the cluster
-  /// recognizes a node that retries after a lost WELCOME.
+  /// recognizes a node that repeats its join request because the response (WELCOME) was lost.
   private static NodeKeys keys(Path folder) {
     if (!MemberFile.KEYS.existsIn(folder)) {
       CurveKeyPair curve = CurveKeyPair.create();

@@ -59,9 +59,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Manages this node's membership in its cluster: its credentials, the cluster map (the list of
-/// members), and its sessions with the masters. A session is an authenticated relationship over
-/// which the node sends heartbeats, also called pulses. Each start of the node has a new generation
-/// number, which the leader must grant. Thread-safe.
+/// members), and its sessions with the masters. Thread-safe.
+///
+/// A *session* is an authenticated relationship with one master, over which the node sends
+/// heartbeats. Each start of the node has a new *generation* number, which the leader must *grant*
+/// when the node sends its HELLO message. Until then, `generation()` returns 0.
 ///
 /// [#open] works without any other node. It loads the map and certificate from the node's data
 /// directory, and a master issues its own certificate, so that the data port and Raft can start.
@@ -191,7 +193,7 @@ public final class Membership implements ClusterView, AutoCloseable {
     NodeStart start = credentials.start();
     Member selfMember = map().member(self()).orElse(null);
     if (selfMember == null || !start.granted()) {
-      return; // The leader's response to HELLO decides.
+      return; // Whether this node is accepted depends on the leader's response to its HELLO.
     }
     if (selfMember.generation() > start.generation()) {
       refuse(
@@ -212,15 +214,17 @@ public final class Membership implements ClusterView, AutoCloseable {
     }
   }
 
-  /// Issues or renews this node's master certificate when it has the cluster's secrets, and drops
-  /// those secrets if the node is no longer a master.
+  /// Issues or renews this node's master certificate. That needs the cluster's secrets, which
+  /// contain the certificate authorities and are encrypted with the master keys. A node that is no
+  /// longer a master drops the secrets.
   private void certifyIfMaster() {
     if (!maps.isMaster(self())) {
       credentials.dropSecrets();
     }
     if (!credentials.certificates().hasSecrets()
         || (credentials.hasAuthorities() && !credentials.needsRenewal())) {
-      // A new master keeps polling until its secrets have arrived.
+      // Sleep until the roles change, unless this is a new master that is still waiting for its
+      // secrets.
       if (isMaster() || !maps.isMaster(self())) {
         DutyRun.idleUntil(rolesChanged);
       }
@@ -278,10 +282,10 @@ public final class Membership implements ClusterView, AutoCloseable {
     return new PeerTrust(mastersAuthority(), clock, other -> other.isIn(map())).pinnedBy(this::map);
   }
 
-  /// Returns the fingerprint of this master's newest master key that may be in use. A new catalog
-  /// lineage, which begins when the catalog is restored or recovered, starts with that key.
+  /// Returns the fingerprint of the newest master key on this master that may be in use. When the
+  /// catalog is restored or recovered, its new history (*lineage*) starts with that key.
   ///
-  /// @param recorded the key recorded in the previous lineage's catalog
+  /// @param recorded the key that the catalog had recorded before it was restored or recovered
   public KeyFingerprint newestKey(KeyFingerprint recorded) {
     MasterKeys keys = masterKeys.get();
     keys.usePrepared(recorded);

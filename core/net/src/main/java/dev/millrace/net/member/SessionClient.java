@@ -41,16 +41,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The node's side of the session protocol. It keeps a session open with every master, and keeps
-/// the cluster map up to date. A session is opened by a handshake, which agrees on the key that
-/// authenticates the node's heartbeats (pulses). The master responds to each heartbeat with an
-/// echo. Thread-safe.
+/// the cluster map (the list of members) up to date. Thread-safe.
 ///
-/// The leader publishes the version of each new map, and the node then fetches the differences.
-/// Probes and heartbeat echoes repeat the version, in case the subscription doesn't work.
+/// A session is opened by a handshake, in which both sides derive the key that authenticates the
+/// node's heartbeats. The master responds to each heartbeat with an *echo*. In addition, the leader
+/// sends each node a status request, the *probe*, every second.
 ///
-/// The leader probes each node every second. A node that stops receiving probes starts a recovery
-/// *round*: it reconnects to the masters, sends them HELLO, and asks them and a few other members
-/// for their maps. This is how it discovers new masters, or learns that it was removed.
+/// The node subscribes to the leader, which publishes the version of each new map. The node then
+/// fetches the differences. Probes and echoes repeat the version, in case the subscription doesn't
+/// work.
+///
+/// Every four seconds, a recovery *round* reconnects to the masters with which the node has no
+/// session. If the probes have stopped, the round also reopens all sessions, and asks the masters
+/// and a few other members for their maps. This is how the node discovers new masters, or learns
+/// that it was removed.
 final class SessionClient implements Registration {
   /// The delay before the first round and between rounds. It is long enough to establish a
   /// connection, even on a busy machine.
@@ -91,7 +95,7 @@ final class SessionClient implements Registration {
 
   private volatile long lastProbeNanos;
 
-  /// When the subscription was created, or last delivered a message.
+  /// When the subscription to the leader's map versions was created, or last delivered a message.
   private final AtomicLong subscribedNanos;
 
   @GuardedBy("this")
@@ -117,7 +121,7 @@ final class SessionClient implements Registration {
     this.clock = clock.paced();
     this.lastProbeNanos = this.clock.nanoTime();
     this.lastRoundNanos = lastProbeNanos;
-    // The first subscription waits for a round, so that its handshake does not slow the start.
+    // Delay the first subscription by one round, so that connecting doesn't slow the node's start.
     this.subscribedNanos = new AtomicLong(lastProbeNanos);
   }
 
@@ -167,8 +171,8 @@ final class SessionClient implements Registration {
     if (leaderless || credentials.needsRenewal()) {
       sessions.clear();
     }
-    // A leader before release 0.6 sends no key id, so a task whose keys couldn't be decrypted is
-    // the only sign of a key mismatch.
+    // Reopen the session with the leader if a task's keys couldn't be decrypted. A leader before
+    // release 0.6 sends no key id, so this is the only sign that the session keys differ.
     if (credentials.sessionKeys().takeDecryptionFailure()) {
       map.leader().ifPresent(leader -> dropSessionIf(leader, _ -> true));
     }
@@ -244,8 +248,9 @@ final class SessionClient implements Registration {
     try {
       return port.call(master, Hello.EXCHANGE, hello, CALL_TIMEOUT);
     } catch (MillraceException e) {
-      // Ignore the rejection if the leader has granted this process's start while the HELLO was in
-      // flight. The rejecting master then mistook the HELLO for a second start.
+      // A `USER` error rejects this node permanently. But ignore it if the leader granted this
+      // process's start while the HELLO was in flight, because the rejecting master then mistook
+      // the HELLO for a second start.
       if (e.code().kind() == ErrorCode.Kind.USER && start.equals(credentials.start())) {
         onRefused.accept(e);
       }

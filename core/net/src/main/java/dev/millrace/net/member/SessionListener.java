@@ -30,11 +30,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
-/// The master's side of the session protocol. A node opens a session with the messages HELLO,
-/// WELCOME, READY and OPEN, which agree on a key for its heartbeats (pulses) and job keys. A
-/// session belongs to one generation of the node, which means one start of its process. Followers
-/// keep sessions too, so that a new leader can verify heartbeats immediately. The public methods
-/// are for the leader. Thread-safe.
+/// The master's side of the session protocol. Thread-safe.
+///
+/// A node opens a session in two exchanges: it sends HELLO and gets WELCOME, and then sends READY
+/// and gets OPEN. Both sides derive a session key from these messages. That key authenticates the
+/// node's heartbeats, and also encrypts the job keys that the leader sends to the node.
+///
+/// A session belongs to one *generation* of the node, which means one start of its process. Only
+/// the leader can admit a node or grant it a new generation. It does so through a `Registrar`,
+/// which is installed only while this master is the leader. Followers keep sessions too, so that a
+/// new leader can verify heartbeats immediately. The public methods are for the leader.
 public final class SessionListener {
   private static final Duration INTRODUCE_WITHIN = Duration.ofSeconds(8);
 
@@ -59,7 +64,8 @@ public final class SessionListener {
     this.clock = clock;
   }
 
-  /// Installs the leader's registrar until the registration is closed.
+  /// Installs the registrar, which makes the leader's decisions about joining and restarting nodes.
+  /// It stays installed until the returned registration is closed.
   public Registration installRegistrar(Registrar leader) {
     registrar.set(leader);
 
@@ -71,7 +77,8 @@ public final class SessionListener {
     };
   }
 
-  /// The newest map on this node, which an earlier leader may have published.
+  /// Returns the newest cluster map on this node as a `Notice`, the content that a leader signs. An
+  /// earlier leader may have published it.
   public SignedMap.Notice notice() {
     return maps.notice();
   }
@@ -135,7 +142,8 @@ public final class SessionListener {
         within);
   }
 
-  /// Keeps connections to these members, which may not know where this master is.
+  /// Keeps outgoing connections from the leader to these members. They haven't connected on their
+  /// own, and may not know where this master is. `SUMMONS` is the label for such connections.
   public void keepConnectedTo(List<Member> members) {
     port.setNeededMembers(ControlPort.Purpose.SUMMONS, members);
   }
@@ -149,6 +157,10 @@ public final class SessionListener {
     sessions.keySet().stream().filter(node -> maps.map().member(node).isEmpty()).forEach(this::end);
   }
 
+  /// Responds to a HELLO. The leader decides every case itself. A follower forwards a new node's
+  /// request to the leader, and accepts an existing member only if its own map confirms the
+  /// member's claim. A follower's WELCOME has the data format 0, because only the leader reports
+  /// the format.
   Hello.Welcome hello(Identity from, Hello hello) {
     Registrar leader = registrar.get();
     if (leader != null) {
@@ -167,7 +179,10 @@ public final class SessionListener {
             INTRODUCE_WITHIN);
       }
       case Hello.Rejoin(NodeStart start, long lineage) -> {
-        // A follower's map may be stale, so a follower never rejects a node permanently.
+        // Leave the decision to the leader if it hasn't granted this start yet, if the node knows a
+        // newer catalog history (lineage) than this map, if the node isn't in the map, or if the
+        // map has a later start of the node. A follower's map may be stale, so it never rejects a
+        // node permanently.
         if (!start.granted()
             || lineage > map.lineage()
             || !from.isIn(map)
@@ -193,6 +208,8 @@ public final class SessionListener {
         leader, new Identity(master.cluster(), other.node(), other.curveKey()), other.hello());
   }
 
+  /// Handles a HELLO on the leader. A joining node only gets its certificates, and no session yet,
+  /// so its WELCOME has generation 0 and no secret.
   private Hello.Welcome admit(Registrar leader, Identity from, Hello hello) {
     // Certify first, so that an invalid key doesn't consume the join token.
     Certificates certificates = credentials.authorities().certifyNode(from, hello.tlsKey());
@@ -205,9 +222,9 @@ public final class SessionListener {
         : beginHandshake(from, hello, member.generation(), certificates, leader.format());
   }
 
-  /// Starts a handshake, and returns the WELCOME for it. HELLOs that queued up during a pause are
-  /// answered in any order, and the node reads only one of the responses. They all get the same
-  /// secret, so it doesn't matter which.
+  /// Starts a handshake, and returns its WELCOME. Several HELLOs from one node may have queued up
+  /// during a pause. They are answered in any order, and the node reads only one of the responses.
+  /// All responses therefore contain the same secret.
   private synchronized Hello.Welcome beginHandshake(
       Identity from, Hello hello, int generation, Certificates certificates, int format) {
     Handshake pending = handshakes.get(from.node());

@@ -29,9 +29,13 @@ import zmq.io.Metadata;
 /// peer's CURVE key whether the peer is a member, a client or unknown, and passes each message to
 /// that peer's `MessageChannel`. Confined to the event loop thread.
 ///
-/// A `route` is ZeroMQ's routing id for a connection. A session number identifies one connection
-/// attempt of a peer, and later attempts have higher numbers. A node has no session number until
-/// the leader has granted its current start.
+/// A `route` is ZeroMQ's routing id for a connection. A `domain` is the connection's ZeroMQ
+/// authentication (ZAP) domain. Each connection to the control port has a unique one, which also
+/// identifies its `ReceiveLimiter`, the limit on its unprocessed bytes. Subscribers have
+/// `Publisher.DOMAIN` instead.
+///
+/// A session number identifies one connection attempt of a peer, and later attempts have higher
+/// numbers. A node sends `NO_SESSION` until the leader has granted (accepted) its current start.
 final class InboundConnections {
 
   /// How many messages a peer may leave unread before it is disconnected. This covers the maximum
@@ -68,9 +72,9 @@ final class InboundConnections {
     private final Bytes key;
     private final String domain;
 
-    /// The TCP connection that matches the address which the peer reports. A peer can lie about its
-    /// address, so that TCP connection is closed together with this connection, and can't escape
-    /// the limits on inbound connections.
+    /// The accepted TCP connection, found by the address that the peer reports. It is closed
+    /// together with this connection. A peer can lie about its address, and the TCP connection that
+    /// it names could otherwise stay open without counting against any limit.
     private final Optional<PendingConnections.Connection> accepted;
 
     private MessageChannel channel;
@@ -257,7 +261,8 @@ final class InboundConnections {
 
   private void receive(Bytes route, Connection connection, Envelope.Addressed envelope) {
     if (!Sockets.isGenerated(route)) {
-      // Another peer could claim the same routing id and receive the responses.
+      // Refuse a routing id that the peer chose itself, because another peer could claim the same
+      // id and receive the responses.
       refuse(
           connection,
           envelope,
@@ -328,7 +333,9 @@ final class InboundConnections {
     endIfLost(channel);
   }
 
-  /// Rejects all messages except those that a process needs to get its start granted.
+  /// Handles a message from a node whose start the leader hasn't granted yet. Only the message
+  /// types that the node needs in order to get that grant are let through, and all others are
+  /// rejected.
   private static Envelope.Addressed beforeSession(Envelope.Addressed envelope) {
     if (envelope instanceof Envelope.Valid valid
         && !ALLOWED_BEFORE_SESSION.contains(valid.message().type())) {

@@ -59,9 +59,10 @@ final class ReceiveLimiter implements MsgAllocator {
     } else if (++frames != 2) {
       return new Msg(bytes);
     }
-    // The second frame is the INITIATE of the CURVE handshake. ZeroMQ decrypts it and sends its
-    // authentication (ZAP) request without serving another connection in between, so the callback
-    // identifies the connection that the request is for.
+    // The second frame is the INITIATE command of the CURVE handshake. ZeroMQ calls `transfer` as
+    // it decrypts that frame, and then sends its authentication (ZAP) request without serving
+    // another connection in between. The callback therefore identifies the connection that the
+    // request is for.
     return new Msg(bytes) {
       @Override
       public void transfer(ByteBuffer target, int offset, int length) {

@@ -8,15 +8,20 @@ import org.zeromq.ZMQ.Socket;
 import zmq.SocketBase;
 import zmq.ZMQ;
 
-/// Gives each connection of a ZeroMQ socket its own [ReceiveLimiter], although JeroMQ has only
-/// per-socket options.
+/// Gives each connection of a ZeroMQ socket its own [ReceiveLimiter], although JeroMQ (the Java
+/// ZeroMQ library) has only per-socket options.
 ///
 /// This works because JeroMQ 0.6.0 rereads the socket's options for each connection, on its single
-/// I/O thread. It reads the allocator just before it reports the connection's greeting, so this
-/// class installs a new limiter after each greeting. It reads the authentication (ZAP) domain after
-/// it has decrypted the handshake's INITIATE frame, so the limiter sets the domain to its own
-/// unique name at that moment. The domain in the authentication request then identifies the
-/// connection's limiter.
+/// I/O thread. This class changes two options between those reads:
+///
+/// 1. JeroMQ reads the allocator option just before it reports a connection's greeting, the first
+///    step of the handshake. After each greeting, this class installs a new limiter as the
+///    allocator, ready for the next connection.
+/// 2. JeroMQ reads the authentication (ZAP) domain option after it has decrypted the handshake's
+///    INITIATE frame. At that moment, the connection's limiter sets the domain to its own unique
+///    name.
+///
+/// The domain in the authentication request then identifies the connection's limiter.
 final class ReceiveLimiters {
   private final SocketBase socket;
   private final Runnable onLimitExceeded;

@@ -3,24 +3,23 @@ package dev.millrace.net.messenger;
 import java.time.Duration;
 
 /// A state machine that decides when to connect to a peer, send it a keepalive, or abandon a
-/// connection. It uses neither sockets nor a clock: callers pass in the time, in nanoseconds.
+/// connection. It uses neither sockets nor a clock: callers pass in the time, in nanoseconds. It
+/// has three states:
 ///
-/// ```
-///            CONNECT               heard
-///  Down ───────────────► Opening ─────────► Open ──┐ quiet: ASK
-///   ▲  ▲                   │  ▲               │ ▲──┘
-///   │  └───────────────────┘  └───────────────┤
-///   │      lost, or too late      silent      │
-///   └─────────────────────────────────────────┘ lost
-/// ```
+/// - `Down`: there is no connection. After a backoff, the policy connects and enters `Opening`.
+/// - `Opening`: the first message from the peer leads to `Open`. If the connection is lost or takes
+///   too long, the state returns to `Down`.
+/// - `Open`: a keepalive is sent whenever the peer has been quiet for a second. If the peer stays
+///   silent, a new connection is opened. If the connection is lost, the state returns to `Down`.
 ///
-/// After a partition, TCP takes seconds to retransmit, whereas a new connection works immediately.
-/// A connection is therefore replaced after [#IDLE_TIMEOUT_NANOS], or sooner if the peer has been
-/// heard from through another channel.
+/// After a network partition, TCP takes seconds to retransmit, whereas a new connection works
+/// immediately. A silent connection is therefore replaced after [#IDLE_TIMEOUT_NANOS], or sooner if
+/// the peer has been heard from through another channel.
 ///
-/// On a busy machine, 1 to 4% of connections never start, because JeroMQ 0.6.0 sometimes fails to
-/// poll a newly connected socket until a timeout expires. A connection that gets no prompt greeting
-/// is therefore retried a few times before it counts as failed.
+/// The *greeting* is the first step of ZeroMQ's handshake. On a busy machine, 1 to 4% of
+/// connections never get that far, because JeroMQ 0.6.0 sometimes fails to poll a newly connected
+/// socket until a timeout expires. A connection that gets no prompt greeting is therefore retried a
+/// few times before it counts as failed.
 final class ReconnectPolicy {
   /// A keepalive is sent after this long without a message.
   static final long PING_AFTER_NANOS = Duration.ofSeconds(1).toNanos();
@@ -37,9 +36,10 @@ final class ReconnectPolicy {
   /// The initial backoff after a failure, which doubles with each further failure.
   static final long FIRST_BACKOFF_NANOS = Duration.ofMillis(100).toNanos();
 
-  /// How many times the delays double: up to 6.4 s for the backoff, and up to 192 s for the
-  /// handshake timeout. A handshake costs 45 ms of CPU time, so many simultaneous handshakes take
-  /// longer than [#IDLE_TIMEOUT_NANOS].
+  /// How many times the delays double with repeated failures. The backoff grows to 6.4 s, and the
+  /// handshake timeout grows from [#IDLE_TIMEOUT_NANOS] to 192 s. The handshake timeout must grow
+  /// because each handshake costs 45 ms of CPU time, so many simultaneous handshakes take longer
+  /// than its initial value.
   private static final int DOUBLINGS = 6;
 
   /// The action that the connection's owner must take.
@@ -62,6 +62,8 @@ final class ReconnectPolicy {
     /// @param tries the number of preceding connections that got no greeting
     record Opening(long since, int failures, int tries, boolean greeted) implements State {}
 
+    /// The connection works. `heard` is when the last message arrived, and `asked` is when the last
+    /// keepalive was sent.
     record Open(long heard, long asked) implements State {}
   }
 

@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
 /// CURVE protocol. A single event loop thread owns all sockets, and other threads submit their
 /// messages to it. Requests use this process's outbound connection to a peer while that is open,
 /// and otherwise the peer's inbound connection. See decision 23.
+///
+/// Timeouts are lengthened while the machine is overloaded, through `Clock.paced` and
+/// `Clock.stretch`.
 public final class ZmqMessenger implements Messenger {
   /// The timeout for a message whose response nobody waits for.
   private static final Duration ONE_WAY_TIMEOUT = Duration.ofSeconds(10);
@@ -35,11 +38,13 @@ public final class ZmqMessenger implements Messenger {
   /// How long the event loop pauses after a poll that returned with nothing to do, to avoid
   /// spinning.
   ///
-  /// JeroMQ's I/O thread writes a signal to a pipe and only then counts it. Between those two
-  /// steps, every poll returns immediately. The woken event loop has often preempted the I/O thread
-  /// at that point, so without a pause it would spin for its whole time slice. The cost is that a
-  /// message arriving during the pause is delayed until the pause ends. JeroMQ's own thread can
-  /// spin in the same way, which can't be fixed from outside.
+  /// JeroMQ's I/O thread signals in two steps: it writes to a pipe, and then increments a counter.
+  /// Between those steps, every poll returns immediately but finds nothing. The write often wakes
+  /// the event loop so that it preempts the I/O thread at exactly that point. Without a pause, the
+  /// event loop would then spin for its whole time slice.
+  ///
+  /// The cost is that a message that arrives during the pause is delayed until the pause ends.
+  /// JeroMQ's own thread can spin in the same way, which can't be fixed from outside.
   private static final long BACKOFF_NANOS = 50_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ZmqMessenger.class);

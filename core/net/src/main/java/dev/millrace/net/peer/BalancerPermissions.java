@@ -16,10 +16,13 @@ import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.wire.catalog.CallCodec;
 import java.util.List;
 
-/// Checks which catalog calls a balancer (job scheduler) may make. It may change only jobs, and
-/// only with commands that carry its epoch, so that they are rejected once it has been replaced. Of
-/// the catalog's key-value records, it may access only those whose kind begins with `job`, and read
-/// the records of moves, because others hold secrets. Has no side effects.
+/// Checks which catalog calls a balancer (job scheduler) may make. Has no side effects.
+///
+/// A balancer may change only jobs and their outputs. Each command must be wrapped in `Fenced`,
+/// which carries the balancer's epoch, so that it is rejected once the balancer has been replaced.
+///
+/// Some of the catalog's key-value records hold secrets. A balancer may therefore access only the
+/// records whose kind begins with `job`, and read the records of file moves.
 final class BalancerPermissions {
   private static final String JOB_KINDS = "job";
 

@@ -27,8 +27,9 @@ final class HttpCall {
   private final byte[] request;
   private final long endNanos;
 
-  /// Whether the call may be resent on a new connection. A batch of calls may not: if the second
-  /// response rejected one of its calls, that would hide whether the first attempt had executed it.
+  /// Whether the call may be resent on a new connection. A batch of calls may not be. If the
+  /// response to the resent batch rejected one of its calls, the caller would conclude that the
+  /// call wasn't executed, although the first attempt may have executed it.
   private final boolean repeatable;
 
   private boolean sent;
@@ -109,7 +110,8 @@ final class HttpCall {
       }
       MillraceException failure = Failure.read(body);
       if (sentBefore && failure.code().kind() != ErrorCode.Kind.USER) {
-        // This rejection doesn't tell whether the first request was executed.
+        // The request was sent twice, and this failure only describes the second attempt. The first
+        // may have been executed, so report TIMEOUT.
         throw new MillraceException(
             ErrorCode.TIMEOUT, String.valueOf(failure.getMessage()), failure);
       }

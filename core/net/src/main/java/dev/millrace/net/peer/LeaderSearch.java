@@ -22,13 +22,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Sends a call to the leader by trying the masters in turn. It starts with the one that responded
-/// last, or with the cluster map's leader if the map has changed since. Thread-safe.
+/// Sends a call to the leader by trying the masters in turn. It starts with the master that
+/// responded last. If the cluster map has changed since then, it starts with the map's leader
+/// instead. Thread-safe.
 ///
-/// For example, leader A hangs and C is elected. The call to A times out after 3 seconds, which
-/// raises the timeout to 6 seconds. B responds with NOT_LEADER, and C accepts the call and is tried
-/// first next time. If no master had accepted it by the deadline, the error would be TIMEOUT rather
-/// than UNAVAILABLE, because A may have executed it.
+/// For example, suppose that leader A hangs and C is elected. The call to A times out after 3
+/// seconds, which raises the timeout for later attempts to 6 seconds. B responds with NOT_LEADER. C
+/// accepts the call, and is tried first next time. If no master had accepted the call by the
+/// deadline, the error would be TIMEOUT rather than UNAVAILABLE, because A may have executed it.
 public final class LeaderSearch {
   /// The initial timeout for one master. A stopped or partitioned leader is replaced within this
   /// time. The timeout doubles after each expiry, so that a slow call can still complete.
@@ -89,8 +90,8 @@ public final class LeaderSearch {
           } else if (e.code() != ErrorCode.NOT_LEADER && e.code() != ErrorCode.UNAVAILABLE) {
             throw mayHaveExecuted ? errorAfterTimedOutAttempt(e) : e;
           }
-          // Skip an unresponsive master for as long as this attempt took, which gives the others
-          // time to elect a leader.
+          // An `IOException` as the cause means that the master didn't respond. Skip it for as long
+          // as this attempt took, which gives the others time to elect a leader.
           long now = clock.nanoTime();
           if (e.getCause() instanceof IOException && map.with(Role.MASTER).size() > 1) {
             passedOverUntilNanos.put(
@@ -113,9 +114,12 @@ public final class LeaderSearch {
         mayHaveExecuted ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE, explain(failures));
   }
 
-  /// Returns the leader if it is working but this node is partitioned from it. No election will fix
-  /// that, so the call fails without waiting. The map reveals this case, because only a running
-  /// leader can have marked this node as silent.
+  /// Returns the leader if it is working but this node can't reach it. No election will fix that,
+  /// so the call fails without waiting.
+  ///
+  /// The cluster map reveals this case. It shows this node as not responding, and the entry's
+  /// generation shows that it refers to this node's current run. Only a working leader can have
+  /// recorded that.
   private Optional<Member> findPartitionedLeader(ClusterMap map) {
     return map.member(view.self())
         .filter(own -> own.liveness() != Liveness.OPEN && own.generation() == view.generation())
@@ -137,6 +141,8 @@ public final class LeaderSearch {
         : new MillraceException(ErrorCode.TIMEOUT, String.valueOf(failure.getMessage()), failure);
   }
 
+  /// Builds the message for a search that found no leader. A master counts as missing if its last
+  /// attempt failed with an `IOException`, or if it wasn't tried and is known to be unreachable.
   private String explain(Map<NodeId, MillraceException> failures) {
     List<Member> masters = view.map().with(Role.MASTER);
     List<String> missing = new ArrayList<>();

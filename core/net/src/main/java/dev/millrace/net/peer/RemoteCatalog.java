@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
 /// The client for a cluster's catalog (the replicated metadata database). Each call goes to the
 /// leader, and follows it when leadership changes. A node that is itself a follower serves its own
 /// queries from its replica. Thread-safe.
+///
+/// Before a replica answers a query, it confirms with a quorum that it is up to date. This wait is
+/// called a *read barrier*. A `ReadBarrier` object remembers the outcome, so that later queries of
+/// the same request can skip the wait.
 public final class RemoteCatalog implements Catalog {
   /// Requests and responses are encoded by [CallCodec].
   private static final Codec<byte[]> RAW = new Codec<>(bytes -> bytes, bytes -> bytes);
@@ -94,8 +98,8 @@ public final class RemoteCatalog implements Catalog {
             BALANCER_CALL, (_, call) -> handle(master, call, BalancerPermissions::check)));
   }
 
-  /// Handles a remote call. A rejection by the catalog's rules is encoded in the response, whereas
-  /// any other failure fails the call itself.
+  /// Handles a remote call. If the catalog's rules reject the call (an error of kind `USER`), the
+  /// rejection is encoded in a normal response. Any other failure fails the remote call itself.
   private byte[] handle(
       CatalogMaster master, byte[] bytes, Consumer<CallCodec.Call> permissionCheck) {
     ReadBarrier barrier = new ReadBarrier();
@@ -159,7 +163,8 @@ public final class RemoteCatalog implements Catalog {
       if (e.code() != ErrorCode.UNSUPPORTED) {
         throw e;
       }
-      // No general records can have been written while a master doesn't support them.
+      // A master that doesn't support key-value records can't have any, so answer these queries as
+      // empty.
       return (R)
           switch (query) {
             case CatalogQuery.GetRecord _ -> Optional.empty();
@@ -179,9 +184,9 @@ public final class RemoteCatalog implements Catalog {
     }
   }
 
-  /// Makes every thread's next query check that its replica is up to date (pass a read barrier)
-  /// whenever the responding replica changes. Otherwise this result could be passed to a thread
-  /// that is still reading from another replica, which may lag behind it.
+  /// Notes which replica answered a query. If it differs from the previous one, all threads must
+  /// pass a new read barrier before their next query. Otherwise, this result could be handed to a
+  /// thread that still reads from the other replica, and that thread could then see older data.
   private synchronized void noteResponseFrom(long replica) {
     if (replica != lastReplica) {
       lastReplica = replica;
@@ -256,8 +261,9 @@ public final class RemoteCatalog implements Catalog {
             ? uploadBatches.call(master, call, within)
             : peers.call(master, procedure, call, within);
       } catch (MillraceException e) {
-        // This master doesn't understand the call. The cluster only uses formats that all masters
-        // support, so no other master can have executed the call either.
+        // `HOME_VERSION` means that this master runs an older release and doesn't understand the
+        // call. The cluster only uses formats that all masters support, so no other master can have
+        // executed the call either.
         if (e.code() == ErrorCode.HOME_VERSION) {
           throw new MillraceException(
               ErrorCode.UNSUPPORTED,
@@ -265,8 +271,10 @@ public final class RemoteCatalog implements Catalog {
                   .formatted(master.brief()),
               e);
         }
-        // A master with a stale cluster map may reject the caller. Report TIMEOUT, because the
-        // rejected request may have been a retry of a command that was executed.
+        // The catalog's own rejections arrive as normal responses, so a `USER` error here means
+        // that the master refused the caller, perhaps because its cluster map is stale. Report
+        // TIMEOUT, because the refused request may have been a retry of a command that was
+        // executed.
         throw e.code().kind() == ErrorCode.Kind.USER ? as(ErrorCode.TIMEOUT, e) : e;
       }
     }

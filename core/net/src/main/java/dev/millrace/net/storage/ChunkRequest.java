@@ -29,15 +29,20 @@ import java.util.Map;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// One HTTP request for a chunk on another storage node, including its retries. It is authorized by
-/// a `Grant`, a token from the leader with a key that signs both the request and the response. Only
-/// correctly signed responses are trusted, and any other response is reported as UNAVAILABLE. Not
-/// thread-safe.
+/// One HTTP request for a chunk on another storage node, including its retries. Not thread-safe.
+///
+/// The request is authorized by a `Grant`, which is a token from the leader with a key that signs
+/// both the request and the response. A signature is called a *proof*, and it covers a summary of
+/// the message, including the body's CRC. Only correctly signed responses are trusted, and any
+/// other response is reported as UNAVAILABLE.
+///
+/// A *stream* is a write whose body is sent only after the node has accepted the request, and may
+/// still be arriving at the writer.
 final class ChunkRequest {
   private static final int MAX_ERROR_BODY_BYTES = (int) (16 * ByteUnits.KIB);
 
-  /// There are three reasons for an immediate retry: an idle connection was closed, the token was
-  /// rejected, or the node requires TLS.
+  /// One initial try, plus one immediate retry for each of three reasons: an idle connection was
+  /// closed, the token was rejected, or the node requires TLS.
   private static final int MAX_TRIES = 4;
 
   /// The pause before retrying after repeated token rejections. After a master key rotation, a node
@@ -118,7 +123,7 @@ final class ChunkRequest {
         Waits.pause("chunk " + id, TOKEN_RETRY_PAUSE);
       }
       Grant grant = connections.grants.grant(connections.node, operation, id, context.epoch());
-      context.progress().restart(); // An election is not this node's fault.
+      context.progress().restart(); // Don't count the wait for the grant against the node.
       try {
         return exchange(grant, tries == 1);
       } catch (IOException e) {
@@ -158,8 +163,8 @@ final class ChunkRequest {
       return responseSummary;
     } catch (IOException e) {
       if (!bodySent && !canRetry) {
-        onTokenRejected(); // A node that refuses the token closes the connection without taking the
-        // body.
+        onTokenRejected(); // The node may have rejected the token.
+        // In that case, it closes the connection without reading the body.
       }
       throw e;
     } finally {

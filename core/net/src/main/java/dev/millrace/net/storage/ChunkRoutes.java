@@ -42,8 +42,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The HTTP handler for `/chunks/`, which serves this node's chunks to holders of a token from the
-/// leader. A chunk consists of encrypted blocks called *frames*. The request's *detail* header
-/// selects the variant of a read or write, such as a batch or a stream. Thread-safe.
+/// leader. A chunk consists of encrypted blocks called *frames*. Thread-safe.
+///
+/// The request's *detail* header selects the variant of a read or write. A *batch* transfers
+/// several small chunks at once. A *stream* writes a large chunk that may still be arriving at the
+/// writer, and a *forward* request reads such a chunk for the next node in a replication chain.
+///
+/// Each request has a random nonce, which is remembered so that the request can't be replayed. The
+/// nonces are lost when this node restarts, so tokens issued before the restart are rejected.
 ///
 /// A request gets memory only after its signature has been verified. From then on, every response
 /// is signed, including errors. A request whose disk hangs keeps its concurrency slot, its buffer
@@ -121,7 +127,7 @@ public final class ChunkRoutes implements HttpHandler {
                 token.untilMillis(),
                 Grants.lifetimeOf(token.access()),
                 request.requestSummary.nonce())
-            : ReplayFilter.Verdict.RETIRED; // Another process has seen its nonces.
+            : ReplayFilter.Verdict.RETIRED; // The token predates this node's restart.
     if (verdict != ReplayFilter.Verdict.FIRST) {
       request.refuse(
           ChunkHttp.UNAUTHORIZED,
@@ -302,9 +308,9 @@ public final class ChunkRoutes implements HttpHandler {
       respond(ChunkHttp.OK, stored ? ChunkHttp.NO_DETAIL : ChunkHttp.DECLINED, NOTHING);
     }
 
-    /// Forwards a chunk to the next node in its replication chain. The signature covers no CRC,
-    /// because the frames may not have arrived yet. The writer sends that node the CRC in a trailer
-    /// instead.
+    /// Forwards a chunk to the next node in its replication chain. The response's signature covers
+    /// no CRC, because the frames may not have arrived here yet. The next node instead gets the CRC
+    /// directly from the writer, in the trailer of the writer's own request.
     private void forward() {
       Matcher detail = FORWARD.matcher(requestSummary.detail());
       if (!detail.matches()) {

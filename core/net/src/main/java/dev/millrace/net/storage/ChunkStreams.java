@@ -40,8 +40,11 @@ import org.slf4j.LoggerFactory;
 ///    └──── PUT from=B, trailer ──────────────────────────┘
 /// ```
 ///
-/// Each member fetches the frames from its predecessor as they arrive there, and responds directly
-/// to the writer. No member therefore acts or responds on behalf of another.
+/// The writer sends a PUT to every member (node) of the volume, but only the PUT to A contains the
+/// chunk's encrypted frames. The other PUTs name a predecessor, from which the member fetches the
+/// frames as they arrive there. Every PUT ends with a *trailer* that carries the chunk's checksum.
+///
+/// Each member responds directly to the writer, so no member acts or responds on behalf of another.
 final class ChunkStreams {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkStreams.class);
 

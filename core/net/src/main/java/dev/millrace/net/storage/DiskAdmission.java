@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// sizes are measured in frames, the fixed-size blocks in which chunks are encrypted. Thread-safe.
 ///
 /// A call to a hung disk keeps its concurrency slot and its buffer. On a node with several disks,
-/// each disk therefore has a *share*: it gets at most half of the slots, and must leave enough
-/// memory for one large buffer to the others.
+/// each disk is therefore limited to a *share* of these resources. One disk can use at most half of
+/// the slots, and must leave enough memory for the other disks to get one large buffer.
 public final class DiskAdmission {
   /// How long a call waits for admission. This is shorter than any caller's deadline, so the caller
   /// learns that the node is alive.
@@ -30,8 +30,9 @@ public final class DiskAdmission {
 
   private static final int MAX_CALLS = ChunkRoutes.MAX_REQUESTS / 2;
 
-  /// The limit on early calls, which store a chunk that its writer is still receiving. Each causes
-  /// a second call, in which the next node in the replication chain fetches the chunk.
+  /// The limit on *early* calls, which store a chunk that its writer is still receiving. It is half
+  /// of `MAX_CALLS`, because each early call causes a second call, in which the next node in the
+  /// replication chain fetches the chunk.
   private static final int MAX_EARLY_CALLS = MAX_CALLS / 2;
 
   private static final long RECENT_ARRIVAL_NANOS = 2 * TIMEOUT.toNanos();
@@ -132,10 +133,13 @@ public final class DiskAdmission {
     lastArrivalNanos = Clock.system().nanoTime();
   }
 
-  /// Admits the put of a chunk that its writer is still receiving. Such a put may take long, so it
-  /// only gets memory that no other put is waiting for. It must leave enough for one large chunk,
-  /// both in the pool and in its disk's share, even if the next nodes in the replication chains
-  /// fetch all such chunks at once.
+  /// Admits an early put, which stores a chunk that its writer is still receiving. Such a put may
+  /// take a long time, so it is refused if any other put is waiting for memory.
+  ///
+  /// It is also refused unless enough memory would remain for one large chunk, plus one small
+  /// buffer for each early put. The small buffers are for the next nodes in the replication chains,
+  /// which may all fetch their chunks at once. This must hold both for the whole pool and for the
+  /// disk's share.
   synchronized Optional<Permit> admitEarly(VolumeId volume, int frames) {
     Size size = Size.of(frames);
     int calls = earlyCalls.get() + 1;

@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 /// at its deadline or on an interrupt, even if the disk hangs. Thread-safe.
 ///
 /// A disk call can't be cancelled. It therefore runs on another thread with its own buffer, and
-/// keeps both if its caller gives up. If it used the caller's buffer, a late write could store
-/// plaintext.
+/// keeps both if its caller gives up. It can't use the caller's buffer, because the caller may have
+/// refilled that with plaintext by the time a delayed write happens.
 public final class LocalChunks implements ChunkService {
   private static final long IDLE_SECONDS = 10;
 

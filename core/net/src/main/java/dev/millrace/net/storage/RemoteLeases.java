@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
 /// stored on the same nodes) it may write to, and for how long. A few leases are cached briefly and
 /// used in rotation, so that a small put needs no extra call. Cached leases are dropped when the
 /// cluster map changes or a write fails. Thread-safe.
+///
+/// `clock.stretch` and `clock.paced` lengthen the time limits here while this machine is
+/// overloaded.
 public final class RemoteLeases implements VolumeLeases {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteLeases.class);
 
@@ -121,8 +124,8 @@ public final class RemoteLeases implements VolumeLeases {
     return lease;
   }
 
-  /// Requests a lease, retrying until a volume is writable. A new leader has none until it has
-  /// heard from the nodes.
+  /// Requests a lease, and retries until a volume is writable or the time is up. A new leader has
+  /// no writable volume until it has heard from the nodes.
   private VolumeLease requestLease(TransferCalls.LeaseRequest request) {
     long endNanos = clock.paced().nanoTime() + LeaseAndTokenService.TIMEOUT.toNanos();
     while (true) {

@@ -19,13 +19,16 @@ import java.util.function.LongSupplier;
 /// Thread-safe.
 ///
 /// A nonce is forgotten only by *retiring* its token, which is rejected from then on. The client
-/// then asks a master for a new token, as it does after an expiry. A token is retired:
+/// then asks a master for a new token, as it does after an expiry. Tokens are retired in three
+/// cases:
 ///
-/// - if there are too many nonces, and the token has expired or has the most nonces;
-/// - if there are too many tokens, and it is the first to expire;
-/// - if it was issued before this process started, because an earlier process may have seen its
-///   nonces. This rule compares clocks. It is needed for tokens from earlier releases, which don't
-///   record the node start (generation) that they were issued for.
+/// - If there are too many nonces, the expired tokens are retired. If that isn't enough, so is the
+///   token with the most nonces.
+/// - If there are too many tokens, the one that expires first is retired.
+/// - A token that was issued before this process started is retired, because an earlier process may
+///   have seen its nonces. This rule has to compare clocks. It is needed for tokens from earlier
+///   releases, which don't record the start of the node (its generation) for which they were
+///   issued.
 ///
 /// Tokens are identified by their expiry time, so tokens that expire in the same millisecond are
 /// retired together.

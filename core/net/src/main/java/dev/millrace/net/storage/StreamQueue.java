@@ -14,10 +14,10 @@ import java.util.function.Supplier;
 /// Limits the number of chunks that this process is streaming to one storage node at a time.
 /// Further streams wait in order of arrival. Thread-safe.
 ///
-/// A stream can start before the writer has received all of its chunk. Only chunks that the writer
-/// has completely received count towards the limit, because the others can't be sent faster than
-/// they arrive. If the network link can't keep up, those become complete too, and then no new
-/// stream starts.
+/// A stream can start before the writer has received the whole chunk from its own source. Such an
+/// incomplete chunk doesn't count towards the limit, because it can't be sent faster than it
+/// arrives. If the network link can't keep up, the chunks in flight become complete while they are
+/// still being sent. They then count, and no new stream starts.
 final class StreamQueue {
   /// The maximum number of complete chunks in flight, which is more than a single writer has. Many
   /// more connections would starve each other on a slow link, and crowd out heartbeats and small

@@ -18,10 +18,12 @@ import java.util.Deque;
 import java.util.List;
 
 /// The balancer's (job scheduler's) side of its sessions with one host, which is a node with
-/// workers. The balancer sends directives, such as starting or cancelling a task, and the host
-/// responds with events, such as task results. This class numbers both, so that each is applied
-/// exactly once and in order, even if messages are lost, duplicated or delayed. At most one batch
-/// of directives is unacknowledged at a time. It does no I/O, and is not thread-safe.
+/// workers. It does no I/O, and is not thread-safe.
+///
+/// The balancer sends *directives*, such as starting or cancelling a task, and the host responds
+/// with *events*, such as task results. This class numbers both, so that each is applied exactly
+/// once and in order, even if messages are lost, duplicated or delayed. At most one batch of
+/// directives is unacknowledged at a time.
 final class BalancerSession {
   /// How long a host may delay its acknowledgement, to send the results of short tasks with it.
   static final int LINGER_MILLIS = 2;
@@ -30,8 +32,9 @@ final class BalancerSession {
   /// this number.
   static final int BATCH_ENTRIES = 512;
 
-  /// How many directives are queued for a host that doesn't respond. Dropping the rest only makes
-  /// the host keep some results for longer.
+  /// The maximum number of directives that are queued for a host that hasn't responded in this
+  /// session. Further directives are dropped, which only makes the host keep some results for
+  /// longer.
   static final int MAX_QUEUED_DIRECTIVES = 4096;
 
   private final long epoch;
@@ -109,9 +112,11 @@ final class BalancerSession {
     return isInSession(request) && request.batch() == batch && !unacknowledged.isEmpty();
   }
 
-  /// Processes a response in the current session.
+  /// Processes a response in the current session. In the response, `taken` is the number of the
+  /// last batch that the host has acknowledged. `skipped` is the number of the session's events
+  /// that came before the response's first event.
   ///
-  /// @return the events in it that are new
+  /// @return the response's events that haven't been received before
   /// @throws MillraceException BAD_INPUT if the response is inconsistent with the session
   List<WorkerEvent> onResponse(WorkerStatus status) {
     if (status.skipped() > receivedEventCount

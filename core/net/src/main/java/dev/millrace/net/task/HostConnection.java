@@ -137,6 +137,9 @@ final class HostConnection implements Registration {
     }
   }
 
+  /// Adds the encrypted keys to a batch's task orders, and sends the batch until it is
+  /// acknowledged. If the batch is rejected as invalid, all its task orders are reported as failed,
+  /// and it is sent again without them.
   private void send(WorkerRequest unencrypted) {
     WorkerRequest batch =
         withOrders(

@@ -62,7 +62,8 @@ final class HostSession {
         : Long.compare(request.epoch(), epoch);
   }
 
-  /// Discards the events that a request acknowledges.
+  /// Discards the events that a request acknowledges. `request.heard()` is the number of the
+  /// session's events that the balancer has received.
   ///
   /// @return whether the request contains a batch that hasn't been executed yet
   boolean acknowledge(WorkerRequest request) {

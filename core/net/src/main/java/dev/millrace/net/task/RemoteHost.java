@@ -26,17 +26,16 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The balancer's (job scheduler's) view of the workers on one node, called a host. It is built
-/// from the host's responses and the cluster map. A worker is *offered* once the host has reported
-/// it as available for tasks.
+/// The balancer's (job scheduler's) view of the workers on one node, called a *host*. The balancer
+/// polls the host for events, and this view is built from the responses and from the cluster map.
+/// An *attempt* is one execution of a task. A worker is in one of three states:
 ///
-/// ```
-///           response             suspect in the map, or polls fail
-///  unknown ──────────► offered ◄───────────────────────────────────► suspected
-///     ▲                   │                                              │
-///     └───────────────────┴──────────────────────────────────────────────┘
-///        lost in the map, polls fail for long, or the process has restarted
-/// ```
+/// - It is *offered* once the host has reported it as available for tasks.
+///
+/// - It is *suspected* while the cluster map marks the host as suspect, or polls are failing.
+///
+/// - It is *lost*, and forgotten, when the map marks the host as lost, polls have failed for a long
+///   time, or the host's process has restarted.
 ///
 /// Thread-safe. Its lock orders the notifications to the balancer, and no call from the balancer
 /// needs that lock.
@@ -106,7 +105,8 @@ final class RemoteHost {
     updateSuspicion();
   }
 
-  /// Processes a response from the host.
+  /// Processes a response from the host. Most events are passed straight to the balancer. The
+  /// exception is a task result whose output is stored in chunks, which must be verified first.
   ///
   /// @return the results that refer to chunks. The caller must verify them, and then pass them to
   ///   [#report]
@@ -151,9 +151,10 @@ final class RemoteHost {
     return !result.output().extents().isEmpty();
   }
 
-  /// Returns the attempts collected for a newly offered worker. A result that refers to chunks
-  /// counts as still running until it is verified. Verification can be slow after the loss of a
-  /// node, and must not delay the worker's offer.
+  /// Returns the attempts that were collected for a newly offered worker. A finished attempt whose
+  /// result refers to chunks is returned as if it were still running, and its result is added to
+  /// `unverified`. Verification can be slow after the loss of a node, and must not delay the
+  /// worker's offer.
   @GuardedBy("this")
   private List<HeldAttempt> takeInventory(NodeId worker, List<Unverified> unverified) {
     List<HeldAttempt> taken = new ArrayList<>();
@@ -249,9 +250,12 @@ final class RemoteHost {
     blockingSession.restart(shared.sessions().incrementAndGet());
   }
 
-  /// Handles a worker's departure. Unlike an external (foreign) worker that connects through a
-  /// gateway, a node's own worker leaves only when the node shuts down cleanly. Its attempts are
-  /// failed before it is reported as lost, so that the balancer doesn't blame their programs.
+  /// Handles a worker's departure.
+  ///
+  /// A node's own worker leaves only when the node shuts down cleanly. Its attempts are therefore
+  /// reported as failed before it is reported as lost, so that the balancer doesn't blame their
+  /// programs. This doesn't apply to a *foreign* worker, which is outside the cluster and connects
+  /// through a gateway.
   @GuardedBy("this")
   private void leave(NodeId node) {
     RemoteWorker worker = workers.get(node);

@@ -233,9 +233,10 @@ final class RemoteWorker implements Worker {
     return true;
   }
 
-  /// Passes a report to the balancer, without holding this worker's lock. One thread at a time.
+  /// Passes a report to the balancer, without holding this worker's lock. Only one thread at a time
+  /// may call this.
   ///
-  /// @return false when the attempt is not under way here, or has reported this before
+  /// @return false if the attempt is not under way here, or has already sent this report
   boolean report(TaskReport report) {
     if (!beginReport(report)) {
       return false;

@@ -49,7 +49,8 @@ public final class WorkerHost implements Registration {
 
   private final NodeId self;
 
-  /// A random, non-zero id of this process, by which the balancer detects a restart.
+  /// A random, non-zero id of this process, by which the balancer detects a restart. A request
+  /// carries 0 if the balancer doesn't know the id yet.
   private final long process;
 
   private final Map<NodeId, Worker> workers = new ConcurrentHashMap<>();
@@ -59,8 +60,8 @@ public final class WorkerHost implements Registration {
   /// Polls wait on this condition for new events.
   private final Condition eventsAvailable = lock.newCondition();
 
-  /// Batches wait briefly on this condition for all attempts to finish, so that short tasks need
-  /// only one request and one response.
+  /// The response to a batch waits briefly on this condition for all attempts to finish. A short
+  /// task then needs only one request and one response, because the response includes its result.
   private final Condition allAttemptsFinished = lock.newCondition();
 
   private final Registration served;

@@ -71,12 +71,13 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     return admitted.test(identity);
   }
 
-  /// Returns a trust manager that also requires a certificate's key to match the key that the
-  /// cluster map has for that node (its pinned key), if there is one. Someone who steals a master,
-  /// and with it the authorities' keys, then can't impersonate another member.
+  /// Returns a trust manager that also requires a certificate's key to match the node's *pinned*
+  /// key, which is the one in the cluster map, if the map has one. Someone who steals a master, and
+  /// with it the authorities' keys, then can't impersonate another member.
   ///
-  /// The dates of a certificate with a pinned key are ignored, because the map can revoke it. A
-  /// wrong clock therefore doesn't disconnect a node.
+  /// A certificate with a pinned key is accepted regardless of its dates, because the map can
+  /// revoke it. To do this, it is validated as of its own expiry date. A wrong clock therefore
+  /// doesn't disconnect a node.
   public PeerTrust pinnedBy(Supplier<ClusterMap> map) {
     return new PeerTrust(
         authority,

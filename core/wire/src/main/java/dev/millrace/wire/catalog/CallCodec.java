@@ -42,9 +42,9 @@ public final class CallCodec {
   /// The largest size of a call: the largest command and the fields around it.
   public static final int CALL_BYTES = (int) (16 * ByteUnits.MIB + 64 * ByteUnits.KIB);
 
-  /// The maximum size of a response. The largest responses have a single entry: either a job with
-  /// its inputs, which arrived in one command, or a job's result with its parts, which arrived in
-  /// two.
+  /// The maximum size of a response. The largest responses contain a single entry. A job with its
+  /// inputs was stored by one command, so it is about as large as a call. A job's result with its
+  /// parts was stored by two commands, so the limit is twice the size of a call.
   public static final int RESPONSE_BYTES = 2 * CALL_BYTES;
 
   static final int CRC_BYTES = Integer.BYTES;
@@ -79,23 +79,29 @@ public final class CallCodec {
     return encodeCall(query, new ReadBarrier());
   }
 
-  /// Encodes a query, together with a read barrier that it may reuse. A read barrier is an earlier
-  /// confirmation that a catalog replica was up to date.
+  /// Encodes a query, together with the outcome of an earlier read barrier, if `barrier` holds one.
+  ///
+  /// A *read barrier* is the wait with which a master prevents stale reads: it learns from a quorum
+  /// which log entry it must have applied, and waits for that entry. A `ReadBarrier` is a mutable
+  /// holder for the outcome. The response to a query contains the outcome, and the client sends it
+  /// with its next query, so that the same replica can skip the wait. The overloads without this
+  /// parameter use an empty holder.
   public static byte[] encodeCall(CatalogQuery<?> query, ReadBarrier barrier) {
     CatalogCall.Builder call = CatalogCall.newBuilder().setQuery(QueryCodec.write(query));
     write(barrier).ifPresent(call::setBarrier);
     return encodeWithCrc("a query", call.build(), CALL_BYTES);
   }
 
-  /// Reads a call.
+  /// Decodes a call.
   ///
-  /// @throws MillraceException INVALID_ARGUMENT when the bytes are not a call, HOME_VERSION when
-  ///   only a newer version knows the call
+  /// @throws MillraceException INVALID_ARGUMENT if the bytes are not a call; HOME_VERSION, the
+  ///   error code for data from a newer release, if this release doesn't know the call
   public static Call readCall(byte[] bytes) {
     return readCall(bytes, new ReadBarrier());
   }
 
-  /// Reads a call, and sets `barrier` to the one that the call may reuse.
+  /// Decodes a call. The read barrier outcome that the call contains is stored in `barrier`, which
+  /// is cleared if there is none.
   public static Call readCall(byte[] bytes, ReadBarrier barrier) {
     return decodeOrFail(
         "a call",
@@ -131,7 +137,7 @@ public final class CallCodec {
     return encodeResponse(query, result, new ReadBarrier());
   }
 
-  /// Encodes the response to a query, including the read barrier that the query passed.
+  /// Encodes the response to a query, including the outcome of the query's read barrier.
   public static <R> byte[] encodeResponse(CatalogQuery<R> query, R result, ReadBarrier barrier) {
     return encodeWithCrc(
         "an answer", withBarrier(ResultCodec.write(query, result), barrier), RESPONSE_BYTES);
@@ -142,13 +148,14 @@ public final class CallCodec {
     return encodeResponse(failure, new ReadBarrier());
   }
 
-  /// Encodes the response to a failed call, including the read barrier that it passed.
+  /// Encodes the response to a failed call, including the outcome of its read barrier, if it got
+  /// that far.
   public static byte[] encodeResponse(MillraceException failure, ReadBarrier barrier) {
     return encodeWithCrc(
         "a failure", withBarrier(ResultCodec.write(failure), barrier), RESPONSE_BYTES);
   }
 
-  /// Adds the read barrier to a response, unless that would exceed the size limit.
+  /// Adds the read barrier's outcome to a response, unless that would exceed the size limit.
   private static Answer withBarrier(Answer answer, ReadBarrier barrier) {
     return write(barrier)
         .map(point -> answer.toBuilder().setBarrier(point).build())
@@ -183,7 +190,8 @@ public final class CallCodec {
     return readResponse(query, bytes, new ReadBarrier());
   }
 
-  /// Decodes a query's result, and sets `barrier` from the response, even if the query failed.
+  /// Decodes a query's result. The read barrier outcome in the response is stored in `barrier`,
+  /// even if the query failed.
   public static <R> R readResponse(CatalogQuery<R> query, byte[] bytes, ReadBarrier barrier) {
     Answer answer = readResponse(ErrorCode.IO_ERROR, bytes, barrier);
     return decodeOrFail("an answer", ErrorCode.IO_ERROR, () -> ResultCodec.read(query, answer));
@@ -238,9 +246,12 @@ public final class CallCodec {
     }
   }
 
-  /// Runs `reader`, and reports any failure with `code`. HOME_VERSION is passed through unless
-  /// `code` is TIMEOUT, because a command may have been executed even if its response is too new to
-  /// read.
+  /// Runs `reader`, and reports any failure with `code`.
+  ///
+  /// HOME_VERSION, which means that a newer release wrote the bytes, is normally passed through.
+  /// But the response to a command is decoded with the code TIMEOUT, and then every failure becomes
+  /// TIMEOUT. That tells the caller that the command may have been executed, even though its
+  /// response can't be read.
   private static <T> T decodeOrFail(String what, ErrorCode code, Supplier<T> reader) {
     try {
       return reader.get();

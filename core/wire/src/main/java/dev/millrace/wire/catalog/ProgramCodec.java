@@ -37,8 +37,9 @@ public final class ProgramCodec {
   public static ProgramRow write(Program program) {
     ProgramRow plain = plain(program);
     // Use the plain form, which older releases can read, unless the program has settings or a newer
-    // way of splitting its input. Shipped folders don't need the extended form: they have no field
-    // of their own, and release 0.1 rejects their names anyway, because they contain a slash.
+    // way of splitting its input. A shipped folder doesn't need the extended form, although release
+    // 0.1 lacks that feature too: the folder's name contains a slash, so release 0.1 rejects it
+    // anyway.
     boolean needsExtendedCut =
         program instanceof Program.Executable executable && executable.cut().extended();
     if (!needsExtendedCut && program.settings().equals(ProgramSettings.NONE)) {

@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Converts a job's provenance (how its result was produced), and the results that the catalog
-/// records for reuse, to and from protobuf messages. Decoding throws CORRUPT_CATALOG for invalid
-/// data.
+/// Converts three kinds of data to and from protobuf messages: a job's provenance (how its result
+/// was produced), the results that the catalog records for reuse, and the reusable parts of a
+/// result (`AnswerParts`). Decoding throws CORRUPT_CATALOG for invalid data.
+///
+/// A *kin* key is equal for all jobs with the same program and arguments.
 public final class ProvenanceCodec {
   private static final int ID_BYTES = 16;
 

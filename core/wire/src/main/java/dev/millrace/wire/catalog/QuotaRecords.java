@@ -17,16 +17,18 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// Reads and writes the general records that store quotas and usage, from format 9 on. The catalog
-/// uses them itself, so their values are `catalog.proto` messages rather than JSON. None of them
-/// grants access.
+/// Reads and writes the catalog's key-value records that store quotas and usage, from data format 9
+/// on. The catalog uses them itself, so their values are `catalog.proto` messages rather than JSON.
+/// None of them grants access.
 ///
 /// | kind | key | value | written by |
 /// |---|---|---|---|
 /// | `usage` | a [QuotaScope] | `UsageRow` | the catalog |
-/// | `usage-cursor` | empty | how far older versions are counted; empty when all are | the catalog |
+/// | `usage-cursor` | empty | progress of the initial count; empty when done | the catalog |
 /// | `quota` | a [QuotaScope] | `QuotaRow` | gateways |
 /// | `job-slots` | the id of an account | `SlotsRow` | gateways |
+///
+/// The initial count adds up the versions that were stored before usage was tracked.
 ///
 /// @param reader reads one record
 public record QuotaRecords(Function<GetRecord, Optional<StoredRecord>> reader) {

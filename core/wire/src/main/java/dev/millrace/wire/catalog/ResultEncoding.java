@@ -228,7 +228,7 @@ record ResultEncoding<R>(
                       .toList(),
                   answer.getKin().getLast()));
 
-  /// Returns the form for an optional result of this type.
+  /// Returns the encoding for an optional result of this type.
   ResultEncoding<Optional<R>> optional() {
     return new ResultEncoding<>(
         kind,
@@ -265,7 +265,10 @@ record ResultEncoding<R>(
     return answer.build();
   }
 
-  /// @throws MillraceException CORRUPT_CATALOG if the response has another type, or HOME_VERSION
+  /// Decodes a response.
+  ///
+  /// @throws MillraceException CORRUPT_CATALOG if the response has another type, or HOME_VERSION if
+  ///   its type is known only to a newer release
   R read(Answer answer) {
     Answer.KindCase actualKind = answer.getKindCase();
     if (actualKind == Answer.KindCase.KIND_NOT_SET) {

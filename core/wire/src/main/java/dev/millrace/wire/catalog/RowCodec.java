@@ -44,8 +44,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /// Converts values to and from the bytes of catalog rows. Equal values always have identical bytes,
-/// because maps are written in key order. Decoding throws CORRUPT_CATALOG, or HOME_VERSION for a
-/// case that a newer release wrote.
+/// because maps are written in key order. Decoding throws CORRUPT_CATALOG for invalid data, or
+/// HOME_VERSION for data that only a newer release can read.
 public final class RowCodec {
   private RowCodec() {}
 

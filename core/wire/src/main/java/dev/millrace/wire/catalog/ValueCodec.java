@@ -40,7 +40,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Converts the values that occur in both rows and commands to and from protobuf messages. Decoding
-/// throws CORRUPT_CATALOG, or HOME_VERSION for a case that a newer release wrote.
+/// throws CORRUPT_CATALOG for invalid data, or HOME_VERSION for data that only a newer release can
+/// read.
+///
+/// The content of a small file is stored *inline* in the catalog. Its `sealed` field holds the
+/// encrypted bytes, and `sealedAs` is the chunk id under which they were encrypted.
 public final class ValueCodec {
   private ValueCodec() {}
 

@@ -47,9 +47,9 @@ public final class MasterKeys {
   /// The map is replaced as a whole and never changed.
   private volatile NavigableMap<Integer, MasterKey> keys;
 
-  /// The prepared key that a rotation is distributing. It can decrypt data that other nodes have
-  /// encrypted with it, but this node doesn't encrypt with it yet. It is stored in a separate file
-  /// next to the ring's.
+  /// The next master key, while a key rotation is distributing it to all nodes; otherwise null.
+  /// This node can already decrypt data that other nodes have encrypted with it, but doesn't
+  /// encrypt with it yet. It is stored in a separate file beside the key file.
   private volatile @Nullable MasterKey preparedKey;
 
   private MasterKeys(
@@ -151,9 +151,9 @@ public final class MasterKeys {
     return key.number();
   }
 
-  /// Generates the next key without using it yet, so that all nodes can receive it before anything
-  /// is encrypted with it. It replaces any previously prepared key, which a removed node may know.
-  /// The key is durable on return.
+  /// Generates the next key (the *prepared* key) without using it yet, so that all nodes can
+  /// receive it before anything is encrypted with it. A key that was prepared earlier is replaced,
+  /// because a node that has since been removed may know it. The key is durable on return.
   ///
   /// @throws MillraceException CONFIGURATION if the ring came from the environment
   public synchronized KeyFingerprint prepareKey() {
@@ -328,7 +328,7 @@ public final class MasterKeys {
 
   /// Whether the ring has this key, which may be the prepared one.
   public boolean has(KeyFingerprint fingerprint) {
-    MasterKey prepared = preparedKey; // read first: it is cleared once it is in the ring
+    MasterKey prepared = preparedKey; // Read first: it is cleared once it is in `keys`.
     return Stream.concat(Stream.ofNullable(prepared), keys.values().stream())
         .anyMatch(key -> fingerprintOf(key).equals(fingerprint));
   }
@@ -359,7 +359,7 @@ public final class MasterKeys {
   }
 
   MasterKey find(int number) {
-    MasterKey prepared = preparedKey; // read first: it is cleared once it is in the ring
+    MasterKey prepared = preparedKey; // Read first: it is cleared once it is in `keys`.
     MasterKey master = keys.get(number);
     if (master == null && prepared != null && prepared.number() == number) {
       master = prepared;

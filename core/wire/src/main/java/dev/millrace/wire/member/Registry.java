@@ -16,8 +16,8 @@ import java.util.Optional;
 
 /// The cluster's nodes, join tokens, client keys and secrets, as stored in the catalog.
 ///
-/// @param lineage the lineage of the leader that wrote it. The lineage increases whenever the
-///   catalog is restored or recovered
+/// @param lineage the number of the catalog's history, as known to the leader that wrote this
+///   registry. It increases whenever the catalog is restored or recovered
 /// @param secrets the encrypted [ClusterSecrets]
 /// @param removedKeys the CURVE (ZeroMQ) public keys of the most recently removed nodes, oldest
 ///   first

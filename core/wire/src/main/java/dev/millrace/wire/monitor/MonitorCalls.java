@@ -53,8 +53,9 @@ public final class MonitorCalls {
 
   /// A monitor's status report.
   ///
-  /// @param startedUnder the lease epoch of the sibling that started this monitor. It is 0 if no
-  ///   sibling did, and after the first response
+  /// @param startedUnder if a sibling has restarted this monitor, the epoch of the lease under
+  ///   which it did so. It is 0 if no sibling did, and in every report after the leader's first
+  ///   response
   public record Report(ProcessTable table, long startedUnder) {}
 
   private MonitorCalls() {}

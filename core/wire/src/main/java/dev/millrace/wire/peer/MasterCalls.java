@@ -10,7 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// The calls that masters make to each other outside the Raft protocol.
+/// The calls that masters make to each other outside the Raft protocol. A *voter* is a master that
+/// takes part in Raft's elections and commits. The protobuf messages call its identity a *seat*.
 public final class MasterCalls {
   /// A master's identity as a voter in one Raft group.
   ///

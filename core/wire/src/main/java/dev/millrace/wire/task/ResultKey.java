@@ -23,26 +23,29 @@ import java.util.function.ToLongFunction;
 /// `result` digest produce the same result. Two jobs with the same `kin` digest run the same
 /// program, and can reuse each other's output for the inputs that they share. Has no side effects.
 ///
+/// Each digest is the SHA-256 of these values, in order:
+///
 /// ```
-/// program   SHA-256( "millrace program v1" "instruction"  name  semantics
-///                    or "executable"  command  how many: name  digest of a shipped file …  semantics )
-/// listed    SHA-256( "millrace listed v1"  how many: key  version … )
-/// prefix    SHA-256( "millrace prefix v1"  bucket  prefix  head of labels  listed )
-/// inputs    SHA-256( "millrace inputs v1"  parts, each one of
-///                      1  how many: bucket  key  version  label …
-///                      2  prefix )
-/// result    SHA-256( "millrace result v1"  program  arguments  inputs )
-/// kin       SHA-256( "millrace kin v1"     program  arguments  whether one input or several )
-/// owned     SHA-256( "millrace owned v1"   result or kin  id of the job's owner )
+/// program  "millrace program v1", then one of
+///            "instruction", name, semantics
+///            "executable", command, count, (name, digest) of each shipped file, semantics
+/// listed   "millrace listed v1", count, (key, version) of each file
+/// prefix   "millrace prefix v1", bucket, prefix, head of the labels, listed
+/// inputs   "millrace inputs v1", then any number of
+///            1, count, (bucket, key, version, label) of each file
+///            2, prefix digest
+/// result   "millrace result v1", program, arguments, inputs
+/// kin      "millrace kin v1", program, arguments, 1 for one input or 2 for several
+/// owned    "millrace owned v1", result or kin, id of the job's owner
 /// ```
 ///
 /// `semantics` is a version number that is increased whenever a program's results change. A label
 /// is the name under which an input appears in the result.
 ///
-/// A program's settings, if it has any, follow its arguments, and are followed by the `listed`
-/// digest of each `--with`. Strings are preceded by their length, and numbers take eight bytes. The
-/// output location, priority and limits don't affect the digest. Labels do, because they appear in
-/// results.
+/// If a program has settings (`program.extended()`), they follow its arguments. The `listed` digest
+/// of each `--with` option comes next. Strings are preceded by their length, and numbers take eight
+/// bytes. The output location, priority and limits don't affect the digest. Labels do, because they
+/// appear in results.
 public final class ResultKey {
   private static final int EXACT = 1;
   private static final int PREFIX = 2;

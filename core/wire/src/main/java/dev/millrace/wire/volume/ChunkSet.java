@@ -137,13 +137,14 @@ public final class ChunkSet {
     return Arrays.stream(hashes).boxed().toList();
   }
 
-  /// The [#hashes] of the buckets that are not empty.
+  /// Returns the [#hashes] of the buckets that are not empty.
   public Set<Long> bucketFingerprints() {
     return hashes().stream().filter(hash -> hash != 0).collect(Collectors.toUnmodifiableSet());
   }
 
-  /// Returns the chunks in the buckets that are unchanged from the set that had these
-  /// [#bucketFingerprints].
+  /// Returns the chunks in those buckets that haven't changed since an earlier state of this set.
+  ///
+  /// @param fingerprints the [#bucketFingerprints] of that earlier state
   public ChunkSet unchangedSince(Set<Long> fingerprints) {
     List<Long> own = hashes();
     return filter(local -> fingerprints.contains(own.get(bucket(local))));

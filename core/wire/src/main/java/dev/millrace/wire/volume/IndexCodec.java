@@ -6,29 +6,34 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Version 1 of the file `index` of a volume: the state of its index at its last close. Releases up
-/// to 0.2 write it. Later ones read it once, and replace it by an [IndexManifest].
+/// Reads version 1 of a volume's `index` file, which is a snapshot of the index from when the
+/// volume was last closed. Releases up to 0.2 write this version. Later releases read it once, and
+/// replace it with an [IndexManifest].
+///
+/// A volume stores its chunks as records in append-only *segment* files. A *tombstone* is a record
+/// that deletes a record in a *target* segment.
 ///
 /// ```
 ///   0  u64  magic "MRINDEX1"
 ///   8  u64  format version
 ///  16  u64  volume number
 ///  24  u64  next sequence
-///  32  u64  segments
-///  40  u64  chunks
+///  32  u64  number of segments
+///  40  u64  number of chunks
 ///      for each segment:
 ///        u64  number, u64 nonce, u64 length
-///        u64  kinds of tombstones, for each: u64 target segment, u64 how many
+///        u64  number of target segments, for each: u64 target segment, u64 tombstone count
 ///      for each chunk:
 ///        u64  local id, u64 sequence
 ///        u32  offset / 512, u32 segment number
 ///        u32  plain length, u32 recovery length
-///      u32  CRC32C of all before
+///      u32  CRC32C of all preceding bytes
 /// ```
 ///
-/// A snapshot is valid only when its checksum is right and every segment in it exists with the same
-/// nonce and at least the same length. Segments grow only at their end. So when a volume was
-/// changed after the snapshot, its index is the snapshot plus the records after these lengths.
+/// A snapshot is valid only if its checksum is correct, and every segment in it exists with the
+/// same nonce and at least the same length. Segments grow only at their end. If a volume was
+/// changed after the snapshot, its index is therefore the snapshot plus the records beyond these
+/// lengths.
 public final class IndexCodec {
   public static final int HEADER_BYTES = 48;
   public static final int CHUNK_BYTES = 32;

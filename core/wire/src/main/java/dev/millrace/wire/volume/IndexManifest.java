@@ -16,15 +16,18 @@ import java.util.TreeMap;
 /// ([IndexCodec]).
 ///
 /// ```
-///  u64 magic "MRINDEX1", u64 format version, u64 volume number, u64 next sequence, u64 chunks
+///  u64 magic "MRINDEX1", u64 format version, u64 volume number, u64 next sequence, u64 chunk count
 ///  u64 place of the last record, u64 its local id XOR its sequence
-///  u64 segments, for each:
+///  u64 number of segments, for each:
 ///    u64 number, u64 nonce, u64 length, u64 live bytes, u64 flags (1 marked, 2 unsettled)
-///    u64 kinds of tombstones, for each: u64 target segment, u64 how many
-///  u64 runs, the newest first, for each:
-///    u64 number, u64 nonce, u64 entries, u64 first local id, u64 last local id
-///  u32 CRC32C of all before
+///    u64 number of target segments, for each: u64 target segment, u64 tombstone count
+///  u64 number of runs, for each (newest first):
+///    u64 number, u64 nonce, u64 entry count, u64 first local id, u64 last local id
+///  u32 CRC32C of all preceding bytes
 /// ```
+///
+/// A *tombstone* is a record that deletes a record in a *target* segment. A *local id* identifies a
+/// chunk within its volume.
 public record IndexManifest(
     long volumeNumber,
     long nextSequence,

@@ -41,7 +41,7 @@ public record OrphanNote(long lineage, List<Entry> entries) {
     return Base64.getEncoder().encodeToString(row.build().toByteArray());
   }
 
-  /// Parses the output of `text`. Returns empty for any other text.
+  /// Parses the output of `encode`. Returns empty for any other text.
   public static Optional<OrphanNote> parse(String text) {
     OrphanNoteRow row;
     try {

@@ -11,7 +11,13 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Converts record headers to bytes, and back.
+/// Converts the headers of the records in a volume's segment (data) files to and from bytes. A
+/// record stores a *chunk*, deletes one (a *tombstone*), or says how much of the file is durable (a
+/// *mark*). `RecordHeader` explains the fields.
+///
+/// A chunk consists of encrypted blocks called *frames*. Its *recovery blob* is encrypted data for
+/// `catalog rebuild`. In field names, "sealed" means encrypted, and the *extent* is the whole
+/// record including its padding.
 ///
 /// ```
 ///   0  u64  magic "MRRECRD1"
@@ -21,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 ///  12  u32  plain length
 ///  16  u64  volume number            } the chunk id
 ///  24  u64  local id                 }
-///  32  u64  sequence (of a tombstone: the last one that it kills)
+///  32  u64  sequence (in a tombstone: the last sequence that it deletes)
 ///  40  u64  segment nonce
 ///  48  u64  offset of this record in its file
-///  56  u64  durable through
+///  56  u64  durable through: the file was durable up to this offset
 ///  64  u32  sealed length
 ///  68  u32  recovery length
 ///  72  u32  frame count
@@ -37,9 +43,9 @@ import org.jspecify.annotations.Nullable;
 /// 120  u32  version check: the bytes 8 to 11, inverted
 /// 124  u32  header CRC32C: bytes 0 to 123
 /// 128  recovery blob
-///      u32  CRC32C of each sealed frame
+///      u32  CRC32C of each encrypted frame (the frame table)
 ///      zeros up to the data offset
-///      sealed frames, zeros up to the extent's end
+///      encrypted frames, zeros up to the extent's end
 /// ```
 ///
 /// Tombstones and marks have no body. Their 512 bytes contain the header twice, at 0 and at 256.
@@ -175,6 +181,8 @@ public final class RecordCodec {
   }
 
   /// Reads the header at `at`. `bytes` must have at least 512 bytes from there, and is not changed.
+  /// If the header of a tombstone or mark is damaged beyond repair, its second copy supplies the
+  /// corrected value.
   public static Decoded<RecordHeader> decode(byte[] bytes, int at, ExpectedPosition expected) {
     Decoded<RecordHeader> first = decodeCopy(bytes, at, expected);
     if (first instanceof Decoded.Damaged<RecordHeader>(String what, RecordHeader corrected)

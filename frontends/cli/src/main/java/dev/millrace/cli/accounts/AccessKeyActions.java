@@ -61,8 +61,9 @@ final class AccessKeyActions {
         () -> KeyLimit.parse(arguments.value("--only"), arguments.value("--rights")));
   }
 
-  /// Lists access keys. The JSON for a single account omits keys that a restore has revoked,
-  /// because programs that read it assume that every entry is valid.
+  /// Lists access keys. Keys that were revoked when the store was restored from a backup (`ended`)
+  /// are listed separately. The JSON for a single account omits them, because programs that read it
+  /// assume that every entry is valid.
   ///
   /// @param user the account, or empty for all accounts
   static void list(Optional<String> user, Session session) {

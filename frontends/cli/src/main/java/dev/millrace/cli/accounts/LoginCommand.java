@@ -126,11 +126,13 @@ public final class LoginCommand implements Command {
     }
   }
 
-  /// Detects that the user gave the URL of a console page, whose path the client mistakes for a
-  /// proxy's path prefix. It calls a public route under that prefix: if the prefix is wrong, the
-  /// route is unknown, and the server asks for a token.
+  /// Whether the server's URL has a path under which there is no API. This happens if the user gave
+  /// the URL of a console page, whose path the client mistakes for a proxy's path prefix.
   ///
-  /// Release 0.2 responds in the same way because it lacks the route. The result may therefore only
+  /// The test calls a route that needs no sign-in, under that prefix. If the prefix is wrong, the
+  /// server doesn't recognize the route, and asks for a token.
+  ///
+  /// Release 0.2 also asks for a token, because it lacks the route. The result may therefore only
   /// be used to explain a failure, never to prevent a login.
   private static boolean hasWrongPath(URI server, KnownServers knownServers) {
     if (server.getPath().isEmpty()) {

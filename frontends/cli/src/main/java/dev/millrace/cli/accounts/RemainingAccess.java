@@ -28,8 +28,10 @@ record RemainingAccess(
     Session session, String heading, ListAccess request, Predicate<AccessEntry> matters) {
   private static final int SHOWN_ENTRIES = 20;
 
-  /// Selects the grants that still give these accounts one of the revoked permissions, and the
-  /// policies and ACLs at the same location.
+  /// Creates the lookup to use after permissions were revoked from `accounts` at one location. It
+  /// selects the grants that still give these accounts one of the revoked permissions. It also
+  /// selects the location's policies and ACLs, which the accounts may have set. Those are
+  /// recognized by their `id`, which an entry has only if `millrace access --end` can revoke it.
   static RemainingAccess afterRevoking(Rights revoked, List<String> accounts, Session session) {
     return new RemainingAccess(
         session,
@@ -42,8 +44,9 @@ record RemainingAccess(
                     || !Collections.disjoint(entry.rights(), revoked.rights())));
   }
 
-  /// Used after removing a group, a member or a policy. Selects all policies and ACLs, because they
-  /// don't record who set them, so the affected account may have left some behind.
+  /// Creates the lookup to use after a group, a member or a policy was removed. It selects all
+  /// bucket policies and ACLs. The affected account may have set some of them, and they don't
+  /// record who did.
   static RemainingAccess afterRemoval(Session session) {
     return new RemainingAccess(
         session,

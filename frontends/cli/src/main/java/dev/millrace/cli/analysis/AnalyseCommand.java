@@ -169,10 +169,12 @@ public final class AnalyseCommand implements Command {
     return arguments.flag("--no-cleaned") ? given.withAnswer("algorithm.cleaned", "false") : given;
   }
 
-  /// Reports the questions that must be answered before the recordings can be read. If several
-  /// files were given and the only open question is the sampling rate (`clock.rate`), nothing is
-  /// reported. That question is asked about a table without a time column, which may not be a
-  /// recording at all, so the command proceeds and only that file fails.
+  /// Reports the questions that must be answered before the recordings can be read. Reporting a
+  /// question sets the session's exit status, which stops the command.
+  ///
+  /// Nothing is reported if several files were given and the only open question is the sampling
+  /// rate (`clock.rate`). That question is asked about a table without a time column, which may not
+  /// be a recording at all. The command then proceeds, and only that file fails.
   private static void reportOpenQuestions(
       List<Recordings.Found> recordings, Template template, Session session) {
     boolean isOnlyRecording = recordings.size() == 1;

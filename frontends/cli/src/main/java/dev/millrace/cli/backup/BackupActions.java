@@ -100,6 +100,8 @@ final class BackupActions {
     return targets;
   }
 
+  /// Returns a reader that accesses the target from this process. It uses the recovery key if one
+  /// was given. Otherwise it fetches the target's encrypted settings from the store.
   BackupReader reader() {
     return hasRecoveryKey()
         ? session
@@ -213,9 +215,10 @@ final class BackupActions {
     return id;
   }
 
-  /// Lists the target's snapshots. The store is asked first, because only it knows which snapshots
-  /// it created that are now missing from the target. The store's masters may be unable to reach
-  /// the target, in which case this process reads the target itself.
+  /// Lists the target's snapshots. Without a recovery key, it asks the store first, because only
+  /// the store knows whether any snapshots that it created are now missing from the target. If that
+  /// fails, for example because the masters can't reach the target, this process reads the target
+  /// itself.
   private SnapshotList snapshots(BackupReader reader) {
     if (!hasRecoveryKey()) {
       try {
@@ -227,8 +230,9 @@ final class BackupActions {
     return reader.snapshots();
   }
 
-  /// Reads a snapshot in this process, and warns if that reveals damage. Unless a recovery key was
-  /// given, it then starts a verification so that the store records the damage.
+  /// Reads a snapshot in this process, and warns if that reveals damage, in which case
+  /// `percentToVerify` is present. Unless a recovery key was given, it then starts a verification
+  /// so that the store records the damage.
   private void readFiles(BiConsumer<BackupReader, Optional<String>> work) {
     BackupReader reader = reader();
     try {

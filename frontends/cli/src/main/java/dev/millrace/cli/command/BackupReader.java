@@ -42,9 +42,10 @@ public interface BackupReader {
 
   SnapshotList snapshots();
 
-  /// After [#files] has encountered damage in the backup, returns the percentage of the backup that
-  /// the store must verify in order to discover that damage itself. Returns 0 if the damage has
-  /// already been recorded in the backup, and empty if there is no new damage.
+  /// Tells the user how much of the backup to verify after [#files] has encountered damage. The
+  /// result is the percentage of the backup that the store must verify in order to find the same
+  /// damage. It is 0 if the damage has already been recorded in the backup, and empty if no new
+  /// damage was encountered.
   Optional<Integer> percentToVerify();
 
   BackupReport verify(int percent, ProgressListener listener);
@@ -58,7 +59,7 @@ public interface BackupReader {
 
   /// Restores the store into an empty data directory, `home`.
   ///
-  /// @param cluster whether to restore only the catalog, leaving the files in the backup until a
+  /// @param cluster whether to restore only the catalog. The files then stay in the backup until a
   ///   cluster has been started from that directory
   BackupReport restore(
       Optional<String> snapshot,

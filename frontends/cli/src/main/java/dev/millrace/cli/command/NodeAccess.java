@@ -125,10 +125,10 @@ public interface NodeAccess {
     }
   }
 
-  /// How a home becomes part of a cluster. A home that already belongs to a cluster starts as the
-  /// member that it is.
+  /// The options with which a node founds or joins a cluster. A node whose home already belongs to
+  /// a cluster simply starts as that cluster's member.
   ///
-  /// @param found whether the node becomes the first node of a new cluster
+  /// @param found whether to found a new cluster, with this node as its first member
   /// @param token the join token for an existing cluster
   /// @param roles the node's roles, or empty for all permitted roles
   /// @param labels labels to add to the node's existing ones

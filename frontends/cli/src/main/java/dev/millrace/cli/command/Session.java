@@ -318,7 +318,8 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /// Prints a list of records, whose components are their fields in JSON.
+  /// Prints a list of records. With `--json`, each record's components become the fields of a JSON
+  /// object.
   public <T extends Record> void list(List<T> records, Table table, Function<T, List<?>> cells) {
     list(records.stream(), RecordJson::fields, table, cells);
   }

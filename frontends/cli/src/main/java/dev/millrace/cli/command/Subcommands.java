@@ -6,8 +6,8 @@ import java.util.stream.Collectors;
 
 /// The actions (subcommands) of a command, such as `ls` and `add NAME`. Each usage string gives an
 /// action's name, its positional arguments (*words*) and its options, as in `rm NAME --force`.
-/// `--*` stands for the options that no usage mentions. [Syntax#actions] describes the format in
-/// full.
+/// `--*` stands for the options that no usage mentions. The first usage may have no name, in which
+/// case its action is the empty string. [Syntax#actions] describes the format in full.
 ///
 /// Commands dispatch on the action with a `switch`. A table of lambdas would slow startup, because
 /// the JVM generates a class for each lambda.
@@ -34,8 +34,8 @@ record Subcommands(String command, List<String> usages) {
     return action;
   }
 
-  /// Returns those of the given options that the chosen action doesn't use, although [#choose]
-  /// accepts them. Scripts may pass them, so they cause a warning rather than an error.
+  /// Returns the given options that [#choose] accepts but the chosen action doesn't use. Scripts
+  /// may pass such options, so they cause a warning rather than an error.
   List<String> ignoredOptions(Arguments arguments, List<String> given) {
     if (given.isEmpty()) {
       return List.of();

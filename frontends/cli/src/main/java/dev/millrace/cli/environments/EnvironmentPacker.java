@@ -46,7 +46,8 @@ final class EnvironmentPacker {
     this.root = folder.toRealPath();
     this.check = new EnvironmentCheck(source);
     this.session = session;
-    // The environment's scripts may refer to either the real path or the typed one.
+    // The environment's scripts may refer to either the real path or the typed one, so the archive
+    // records both as its `prefixes`, unless one is inside the other.
     Path typed = folder.toAbsolutePath().normalize();
     this.prefixes =
         typed.startsWith(root) || root.startsWith(typed) ? List.of(root) : List.of(root, typed);

@@ -206,7 +206,8 @@ public final class StoredImages {
       ImageInfo image =
           new ImageImport(session, Optional.empty())
               .pull(reference, Optional.empty(), upload.output());
-      // Another process may be pulling it too. Replacing that version could break its jobs.
+      // Another process may be pulling the same image. If it stores the image first, use its
+      // version, because replacing that version could break its jobs.
       try {
         return upload.store(
             name,

@@ -36,11 +36,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Uses the audit log to work out what one account has changed in the selected files since a given
-/// time, so that `millrace restore` can undo it. Versions are attributed to accounts by their IDs,
-/// never by their timestamps. Not thread-safe.
+/// time, so that `millrace restore` can undo it. A version is attributed to an account by finding
+/// its version ID in the log, never by comparing timestamps. Not thread-safe.
 ///
-/// The `Past` of a file, which the node supplies, describes its moves since that time and any
-/// *gaps* in its history, where versions have been destroyed.
+/// The node supplies a `Past` for each key, which describes what has happened to it since that
+/// time:
+/// - Its *departure* is a move of the file away from this key. The departure's `later` list holds
+///   the versions and delete markers that were added to that file after the requested time.
+/// - Its *former names* are the names from which versions were moved here.
+/// - Its *gaps* are periods whose versions have been destroyed.
 final class AccountChanges {
   /// How far before the requested time the log is read, because the gateways' clocks differ from
   /// the catalog's.
@@ -74,8 +78,9 @@ final class AccountChanges {
   private final long sinceMillis;
   private final Map<VersionId, String> writers = new HashMap<>();
 
-  /// The account behind each deletion, by version ID. The log identifies a delete by its delete
-  /// marker, and a `mv` by the version below the marker.
+  /// The account behind each deletion, by version ID. For a delete, the log gives the ID of the
+  /// delete marker. For the deletion that is part of a `mv`, it gives the ID of the version that
+  /// the marker hides.
   private final Map<VersionId, String> deleters = new HashMap<>();
 
   /// The versions that the account wrote after the requested time.
@@ -291,10 +296,14 @@ final class AccountChanges {
 
   /// Decides how to undo the account's changes to one file. Call this once per file.
   ///
-  /// If the newest versions are the account's, they are undone. If someone else has changed the
-  /// file since, it is left alone, and that is reported as an obstacle unless their change already
-  /// restored the earlier content. The file is also refused if the version to restore may have been
-  /// destroyed.
+  /// - If the newest versions are the account's, they are undone.
+  /// - If someone else has changed the file after the account did, the file is left alone. That is
+  ///   reported as an obstacle, unless their change already restored the earlier content.
+  /// - If the version to restore may have been destroyed, the file is refused.
+  ///
+  /// For example, the authors since the requested time are, newest first, `eve, eve, bob`. To undo
+  /// Eve's changes, the two newest versions are undone, which restores Bob's. With `bob, eve`, the
+  /// file is left alone.
   ///
   /// @param history the file's versions and delete markers, newest first
   Undo planUndo(List<Listed> history, Past past) {
@@ -386,8 +395,9 @@ final class AccountChanges {
     return problems;
   }
 
-  /// Whether any destroyed version was newer than the surviving version `survivor` and wasn't the
-  /// account's own work.
+  /// Whether the account destroyed a version that an undo would have needed: one that it didn't
+  /// create itself, and that is newer than `survivor`, the version that the undo would make
+  /// current. If there is no survivor, a version of any age counts.
   private boolean destroyedOthersWork(
       List<VersionId> missingVersions, Optional<VersionId> survivor) {
     return missingVersions.stream()
@@ -400,6 +410,8 @@ final class AccountChanges {
     return user + " destroyed its earlier version: " + RestorePlanner.BACKUP_ADVICE;
   }
 
+  /// Returns the account that created the entry at `index` of a history, or empty if the log
+  /// doesn't say. A version that a job wrote is attributed to the job's owner.
   private Optional<String> author(List<Listed> history, int index) {
     Listed version = history.get(index);
     if (version.deleteMarker()) {

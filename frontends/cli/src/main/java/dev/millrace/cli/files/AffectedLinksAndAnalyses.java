@@ -98,6 +98,9 @@ final class AffectedLinksAndAnalyses {
     }
   }
 
+  /// Returns the warning for one link. A link that has a `version` shares only that version, and
+  /// one that has `uploads` accepts uploads. Any other link shares whatever is stored under its
+  /// name.
   private static String describe(Link link) {
     String recipient = link.recipient().map(name -> " for " + name).orElse("");
     String effect =

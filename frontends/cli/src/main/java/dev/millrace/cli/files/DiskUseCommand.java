@@ -158,7 +158,7 @@ public final class DiskUseCommand implements Command {
 
     /// Prints the totals for one argument.
     ///
-    /// @param whole whether all current files of a bucket are selected
+    /// @param wholeBucket whether all current files of a bucket are selected
     void add(Files files, ObjectName name, SelectedObjects selected, boolean wholeBucket) {
       KeySelection selection = selected.selection();
       Iterator<Listed> listing = selected.list(files);

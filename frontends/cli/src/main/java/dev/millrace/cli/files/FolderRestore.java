@@ -49,9 +49,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One run of `millrace restore` over many objects. It only adds versions and delete markers, so it
-/// can be undone, and a second run changes nothing. For each batch of keys, it asks the node how
-/// they have moved since the requested time (their `Past`), and [RestorePlanner] decides on the
-/// steps. It then executes the steps, or only prints them in a dry run.
+/// can be undone, and a second run changes nothing.
+///
+/// For each batch of keys, it asks the node what has happened to them since the requested time
+/// (their `Past`), and [RestorePlanner] decides on the steps. It then executes the steps, or only
+/// prints them in a dry run. A key's *departure* describes a file that was moved away from that key
+/// since then.
 final class FolderRestore {
   /// The failures that concern one key, after which the others are still restored.
   private static final Set<ErrorCode> PER_KEY_ERRORS =
@@ -184,8 +187,9 @@ final class FolderRestore {
     }
   }
 
-  /// Plans and restores every selected key. The former names of moved files come first, because a
-  /// file is removed from its new name only after it has been restored under the old one.
+  /// Plans and restores every selected key, in two passes. The first handles the keys that files
+  /// were moved away from, and the second handles all other keys. This order is needed because a
+  /// moved file is removed from its new name only after it has been restored under the old one.
   private void restoreAll(long millis, Set<ObjectKey> moved, Decision decision) {
     try (JsonOut out = session.json() ? JsonOut.array(session.out()) : null) {
       json = out;
@@ -261,6 +265,8 @@ final class FolderRestore {
     }
   }
 
+  /// Asks the node to predict the side effects of these steps, and adds them to the plan for the
+  /// final summary.
   private void collectWarnings(List<RestoreStep> steps) {
     List<Write> writes =
         steps.stream()

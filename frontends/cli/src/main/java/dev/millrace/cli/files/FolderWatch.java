@@ -34,7 +34,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// Implements `sync --watch`, which uploads each file in a folder once it has stopped changing,
-/// such as the output of a lab instrument. Only [#status] is thread-safe.
+/// such as the output of a lab instrument. The *settle time* is how long a file must stay
+/// unchanged. Only [#status] is thread-safe.
 ///
 /// The folder is polled, because change notifications miss what other machines write to a network
 /// share. The store is opened only when there is work, so an idle watcher neither loads the server
@@ -46,8 +47,11 @@ import java.util.stream.Stream;
 ///
 /// Each [#step] scans the folder ([WatchedFiles]), verifies recent uploads, uploads ordinary files
 /// ([WatchUploads]), deletes obsolete journals ([MissingFiles]), and only then uploads markers.
-/// That order is what lets a rule treat a stored marker as proof of a complete run. The
-/// [UploadHistory] remembers what was stored across restarts.
+/// Because markers go last, an automation rule can treat a stored marker as proof of a complete
+/// run. The [UploadHistory] remembers what was stored across restarts.
+///
+/// If files disappear in a way that may be an accident, as when a drive is disconnected, they are
+/// *held*: their stored copies are not deleted until someone confirms it.
 final class FolderWatch {
   private static final Duration MAX_SCAN_PAUSE = Duration.ofSeconds(5);
   private static final Duration MAX_OUTAGE_PAUSE = Duration.ofSeconds(30);
@@ -167,7 +171,8 @@ final class FolderWatch {
     return Instant.ofEpochMilli(clock.currentMillis());
   }
 
-  /// Runs until it is interrupted. A wrong folder, bucket or login is an error only at the start.
+  /// Runs until it is interrupted. A wrong folder, bucket or login ends the command only if it is
+  /// detected at the start. Later failures are reported and retried.
   void run() {
     checkArguments();
     session.printNotice(
@@ -342,8 +347,8 @@ final class FolderWatch {
     files.distrust(found.key(), clock.nanoTime());
   }
 
-  /// Uploads the files that are due. Markers go last, as does a file whose previous upload ended in
-  /// a server failure, in case the file caused it.
+  /// Uploads the files that are due. Two kinds of file are uploaded last: markers, and files whose
+  /// previous upload ended in a server failure (an "outage"), in case the file caused that failure.
   private void transfer(Scan scan) {
     List<Due> ordinary = new ArrayList<>();
     List<Due> uploadedLast = new ArrayList<>();
@@ -364,6 +369,8 @@ final class FolderWatch {
     }
   }
 
+  /// Whether a file may be uploaded now. Only a marker has to wait: the other files of its run must
+  /// be stored first, and their obsolete journals deleted.
   private boolean isReady(Due due, Scan scan) {
     String path = due.path();
     if (!files.isWaitingMarker(path)) {

@@ -41,7 +41,8 @@ import java.util.stream.Collectors;
 /// reported until the files return or someone confirms it. The held paths are listed in a file next
 /// to the [UploadHistory], and [#confirm] renames that file, so it approves exactly those paths.
 final class MissingFiles {
-  /// By default, deleting more files than this at once needs confirmation.
+  /// By default, deleting more files than this at once needs confirmation. The default limit is
+  /// lower if fewer files remain in the folder.
   private static final int DEFAULT_MAX_DELETE = 20;
 
   private static final long CLEANUP_RETRY_NANOS = Duration.ofMinutes(5).toNanos();
@@ -124,9 +125,10 @@ final class MissingFiles {
         .toList();
   }
 
-  /// Holds all known files until they are seen again, so that none is deleted. Otherwise, the first
-  /// file that an instrument writes to a disconnected drive's mount point would cause all the
-  /// others to be deleted.
+  /// Holds all known files until they are seen again, so that none is deleted. This is for a folder
+  /// that is missing or empty, perhaps because its drive is disconnected. Without the hold, an
+  /// instrument could write one new file to the bare mount point, and all the stored files would
+  /// then be deleted as missing.
   void holdAll() {
     heldChanged |= held.addAll(expectedFiles());
   }
@@ -214,7 +216,8 @@ final class MissingFiles {
     return PathNames.parse(options.source(), path);
   }
 
-  /// The journals and temporary files whose stored copies should be deleted now.
+  /// Returns the *leftovers* (journals and temporary files that have disappeared locally) whose
+  /// stored copies should be deleted now.
   List<String> obsoleteLeftovers(boolean folderEmpty, long nowNanos) {
     List<String> obsolete = new ArrayList<>();
     for (String path : List.copyOf(leftovers)) {
@@ -232,9 +235,12 @@ final class MissingFiles {
     return obsolete;
   }
 
-  /// Whether a journal or temporary file was removed by the program that wrote it. If someone
-  /// deletes a crashed run to free the disk, the database disappears too or is older than its
-  /// journal, and the stored journal is still needed.
+  /// Whether a journal or temporary file was removed by the program that wrote it, which makes its
+  /// stored copy obsolete.
+  ///
+  /// The alternative is that someone deleted the files of a crashed run to free the disk. The
+  /// stored journal is then still needed. That case is recognised by the database, which has either
+  /// disappeared too or is older than its journal.
   private boolean wasRemovedByItsProgram(String path) {
     Optional<String> database = SpecialFileNames.databaseOf(path);
     Optional<Entry> journalEntry = history.get(path);
@@ -337,8 +343,8 @@ final class MissingFiles {
   }
 
   /// Holds the missing files whose drive is disconnected. It also holds all other missing files if
-  /// there are too many of them, or if no file remains. A file doesn't count if its content still
-  /// exists under another name, because it was only renamed.
+  /// there are too many of them, or if no file remains. A file whose content still exists under
+  /// another name was only renamed, so it isn't held or counted toward that limit.
   private void holdSuspicious(Map<String, Listed> storedOnly, List<Content> present) {
     Drives drives = new Drives();
     Set<Content> stillPresentContents = new HashSet<>(present);

@@ -136,8 +136,8 @@ final class ReferenceCopier implements AutoCloseable {
     }
   }
 
-  /// Moves one version. The old name keeps its version, so this can exceed a quota where `mv
-  /// --whole` would not.
+  /// Moves one version. The source version stays in the history of the old name, so the move can
+  /// exceed a quota where `mv --whole` would not.
   static ObjectInfo move(Files files, ObjectRef source, ObjectRef target) {
     try {
       return files.move(source, target.bucket(), target.key());

@@ -25,10 +25,16 @@ import java.util.stream.Stream;
 /// Decides what `millrace restore` does with each key, without changing anything. See
 /// `docs/design/files.md`.
 ///
-/// Each method gets the key's *history*: its versions, newest first, or an empty list if they have
-/// been moved to another name. A `Past` describes what has happened to the key since the restore
-/// time. It has the former names of versions that were moved here, the *departure* of a file that
-/// was moved away, and the *gaps* where versions were destroyed.
+/// Each method gets the key's *history*: its versions and delete markers, newest first. The history
+/// is empty if they have been moved to another name. A `Past` describes what has happened to the
+/// key since the restore time:
+///
+/// - The *former names* of versions that were moved to this key.
+/// - The *departure* of a file that was moved away from this key. `existed()` says whether the key
+///   had a file at the restore time, and `restored()` whether it has that content again.
+/// - The *gaps*, which are periods whose versions have been permanently deleted.
+///
+/// The last argument of a `Message` step says whether the message is an error.
 ///
 /// @param suspended whether the bucket's versioning is suspended
 /// @param delete whether to remove files that didn't exist at the restore time
@@ -47,17 +53,15 @@ record RestorePlanner(
         history, history.stream().filter(it -> !it.deleteMarker()).findFirst(), Past.NONE);
   }
 
-  /// Plans the restore of a key to its state at the given time. The cases are tried in this order:
+  /// Plans the restore of a key to its state at the given time. The first case that applies
+  /// decides:
   ///
-  /// 1. The file of that time has since been moved away, so it is copied back.
-  ///
-  /// 2. The state at that time is unknown, because a version is dated in the future or the version
-  ///    of that time was destroyed, so the key fails.
-  ///
-  /// 3. The key had a file at that time, or there is no older file to consider, so it returns to
-  ///    that state.
-  ///
-  /// 4. An older file has since been moved here (see `planForMovedInFile`).
+  /// 1. The file that the key had at that time has since been moved away. It is copied back.
+  /// 2. The key's state at that time is unknown, because a version is dated in the future or the
+  ///    version of that time was destroyed. The restore of this key fails.
+  /// 3. The key had no file at that time, but a file that existed elsewhere has since been moved
+  ///    here. `planForMovedInFile` handles this case.
+  /// 4. Otherwise, the key returns to the version that it had at that time, or to having no file.
   List<RestoreStep> planRestoreAt(ObjectKey key, List<Listed> history, Past past, long millis) {
     Optional<Departure> departure = past.departure().filter(Departure::existed);
     if (departure.isPresent()) {
@@ -96,8 +100,15 @@ record RestorePlanner(
   }
 
   /// Handles a key that had no file at the restore time, but to which an older file has since been
-  /// moved. That file is restored to its content at that time, and is removed from this key only
-  /// once its former name has that content.
+  /// moved. For example, `a.txt` was renamed to `b.txt` after the restore time, and this key is
+  /// `b.txt`.
+  ///
+  /// `b.txt` normally gets the content that `a.txt` had at the restore time. It is removed only if
+  /// `a.txt` has been restored, and only if `delete` is set or the moved file had been deleted
+  /// anyway. If the moved file was deleted and another file has taken its place, that other file
+  /// isn't overwritten.
+  ///
+  /// @param version the moved file's version at the restore time
   private List<RestoreStep> planForMovedInFile(List<Listed> history, Listed version, Past past) {
     String from = formerName(past, version).orElseThrow();
     boolean deleted = new KeyHistory(history).trash().contains(version);
@@ -137,7 +148,12 @@ record RestorePlanner(
         new CopyBack(version.get(), key, !history.isEmpty() && !history.getFirst().deleteMarker()));
   }
 
-  /// Plans how to undo one account's changes to a key.
+  /// Plans how to undo one account's changes to a key (`--by`).
+  ///
+  /// If the account moved a file to or from this key, the key is restored to its state at the
+  /// restore time. That fails if other accounts have changed the file or the key too. If the
+  /// account made no such move, the key returns to the entry before the account's newest changes.
+  /// `Undo.newest` is the number of history entries to undo.
   List<RestoreStep> undo(ObjectKey key, List<Listed> history, Past past, AccountChanges changes) {
     changes.markVisited(key);
     if (changes.wasMovedByUser(key, past)) {
@@ -222,9 +238,10 @@ record RestorePlanner(
     return unlessDestructive(key, history, wanted, delete ? new Remove(current) : new Leave());
   }
 
-  /// Returns the step, or a failure if it could destroy data. While versioning is suspended, a new
-  /// version permanently replaces the one with the id `null`, and a listing doesn't show which
-  /// version that is.
+  /// Returns the step, or a failure if the step could destroy data. While versioning is suspended,
+  /// a new version permanently replaces the one with the id `null`, and a listing doesn't show
+  /// which version that is. The step is then allowed only if the key has no version other than the
+  /// wanted one.
   private List<RestoreStep> unlessDestructive(
       ObjectKey key, List<Listed> history, Optional<Listed> wanted, RestoreStep step) {
     return suspended

@@ -50,7 +50,8 @@ final class Sync {
   private final FolderUpload.Settings settings;
   private final boolean delete;
 
-  /// Whether a downloaded file may have been given a different name by the file system.
+  /// Whether the local file system may have stored a downloaded file under a different name than
+  /// the one requested.
   private boolean namesMayBeRewritten;
 
   Sync(Session session, FolderUpload.Settings settings, boolean delete) {
@@ -133,8 +134,13 @@ final class Sync {
     return delete && failures == 0;
   }
 
-  /// Passes each stored object to `matched` if it has a local file, or to `extra` if `--delete`
-  /// should remove it. An object in the place of a skipped local entry goes to neither.
+  /// Compares the stored objects with the local tree. An object that has a local file is passed to
+  /// `matched`. An object that has none is passed to `extra`, which means that `--delete` should
+  /// remove it.
+  ///
+  /// An object goes to neither callback, and a notice is printed, if the missing local file doesn't
+  /// show that it was deleted. That applies if the local entry was skipped, or if the object
+  /// couldn't be created locally, such as a symbolic link on Windows.
   void compareStored(
       LocalTree tree, ObjectName target, Consumer<Listed> matched, Consumer<Listed> extra) {
     var names = new LocalNames(tree.root());
@@ -265,8 +271,9 @@ final class Sync {
     }
   }
 
-  /// Reports downloaded files that the file system lists under a different name, because they would
-  /// otherwise be deleted as extra files.
+  /// Reports a failure for each downloaded file that the local file system lists under a different
+  /// name. Such a file looks like an extra local file, and the failure keeps `--delete` from
+  /// removing it.
   private void reportRewrittenNames(ObjectName source, Path target, TransferReport report) {
     var names = new LocalNames(target);
     diff(localTreeWithoutFollowingLinks(target), source)
@@ -283,8 +290,9 @@ final class Sync {
         });
   }
 
-  /// Whether a download is blocked, because a local folder has the file's path or one of its parent
-  /// paths isn't a folder.
+  /// Whether a download must wait for the `--delete` pass, because a local folder has the file's
+  /// path or one of its parent paths isn't a folder. This is always false without `--delete`, and
+  /// in a dry run.
   private boolean isBlocked(FolderDiff.Step.Pair pair, Path target) {
     if (!delete
         || settings.dryRun()

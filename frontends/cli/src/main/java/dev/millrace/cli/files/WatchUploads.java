@@ -43,13 +43,19 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Uploads one batch of files for `sync --watch` (the *watcher*), over one connection. The files
-/// are *due*: they have stopped changing, or need to be checked again. Each is compared with both
-/// the store and the [UploadHistory], so a file that is unchanged since its upload is never sent
-/// again just because someone removed or replaced the stored copy.
+/// are *due*: they have stopped changing, or need to be checked again.
 ///
-/// A file that the store rejects, for example because it exceeds a quota, is reported and doesn't
-/// hold up the others. An outage is thrown. Transfers run on several threads, but their results are
-/// recorded on the caller's thread.
+/// Each file is compared with both the store and the [UploadHistory], the watcher's local record of
+/// what it has uploaded. A file that is unchanged since its upload is therefore never sent again
+/// just because someone removed or replaced the stored copy.
+///
+/// Comparing normally means hashing the file. If the options allow it (`byTime`), the size and
+/// times are enough, unless the file is *distrusted*, which means that its content may have changed
+/// without them. A file's *change time* is its ctime.
+///
+/// If the store rejects a file, for example because it exceeds a quota, the error is reported and
+/// the other files continue. If the server or the network fails, the error is thrown. Transfers run
+/// on several threads, but their results are recorded on the caller's thread.
 final class WatchUploads {
   private static final int TAIL_BYTES = 4096;
   private static final int MAX_EARLIER_VERSIONS = 100;
@@ -99,9 +105,9 @@ final class WatchUploads {
     this.upload = new FolderUpload(session, new Uploads(session, false), report, options.upload());
   }
 
-  /// Uploads files in parallel, oldest first. The newest file of each folder goes after the other
-  /// files in and below that folder, because it may be a marker that tells readers that the folder
-  /// is complete.
+  /// Uploads files in parallel, oldest first. The newest file of each folder is the exception,
+  /// because it may be a marker that tells readers that the folder is complete. It is uploaded only
+  /// after all other files in that folder and its subfolders.
   void uploadInParallel(List<Due> batch) {
     lookUpStoredFiles(batch);
     List<Due> ordered = batch.stream().sorted(OLDEST_FIRST).toList();
@@ -163,7 +169,9 @@ final class WatchUploads {
     }
   }
 
-  /// Finds the stored counterparts of the files, and which of them are lost.
+  /// Fills `stored` with the current stored version of each file in the batch, and `lost` with
+  /// those versions whose data the store has lost. It lists the deepest folder that contains the
+  /// whole batch.
   private void lookUpStoredFiles(List<Due> batch) {
     resetIfBucketReplaced();
     history.setProperty("drive", drives.driveOf(options.source()));
@@ -265,10 +273,15 @@ final class WatchUploads {
       }
     }
 
-    /// Uploads the file, except in two cases. If the store already has the same content and
-    /// attributes, the file is recorded as stored. If this content was uploaded before, and someone
-    /// has since removed or replaced the stored copy, a conflict is reported. A stored copy that
-    /// has been lost is always uploaded again.
+    /// Uploads the file, except in two cases.
+    ///
+    /// If the store already has the same content and attributes, the file is recorded as stored.
+    /// Its `remainingChecks` are the number of times that it will be read again later, to verify
+    /// that it hasn't changed.
+    ///
+    /// If this content was uploaded before, and someone has since removed or replaced the stored
+    /// copy, a conflict is reported. A stored copy whose data has been lost is not a conflict, and
+    /// is always uploaded again.
     private void compareAndStore(ObjectKey key) {
       Optional<Listed> readable =
           current.filter(listed -> !lost.contains(listed.in(target.bucket())));
@@ -303,6 +316,9 @@ final class WatchUploads {
       }
     }
 
+    /// Whether the local file still has the content that a history entry describes. The file is
+    /// hashed, unless times may be trusted, its change time is the same, and it has no
+    /// verifications left.
     private boolean isUnchangedSince(Entry entry) {
       boolean trusted =
           options.upload().byTime()
@@ -312,9 +328,10 @@ final class WatchUploads {
       return entry.matchesLocalFile(file) && (trusted || hasDigest(entry.etag()));
     }
 
-    /// Whether the stored file has the same content as the local one. Size and time are trusted
-    /// only for a file that isn't in the history and whose change time precedes the upload. At
-    /// worst, a wrong clock causes an unnecessary hash.
+    /// Whether the stored file has the same content as the local one. Equal size and modification
+    /// time are enough only if the file isn't in the history, and its change time is earlier than
+    /// the time of the stored version. Otherwise the file is hashed. At worst, a wrong clock causes
+    /// an unnecessary hash.
     private boolean hasSameBytes(Listed listed) {
       boolean trusted =
           options.upload().byTime()
@@ -325,8 +342,9 @@ final class WatchUploads {
           && ((trusted && LocalFileComparison.sameTime(file, listed)) || hasDigest(listed.etag()));
     }
 
-    /// Returns the ETag of an earlier version with this file's time and content. If the history
-    /// doesn't know the file, such a version shows that it was uploaded and then replaced.
+    /// Returns the ETag of an earlier stored version that has this file's modification time and
+    /// content. This is only looked up for a file that isn't in the history. Such a version shows
+    /// that the file was uploaded before, and that someone then replaced it.
     private Optional<String> earlierVersion(ObjectKey key) {
       if (historyEntry.isPresent() || current.isEmpty() || due.distrusted()) {
         return Optional.empty();
@@ -376,7 +394,8 @@ final class WatchUploads {
       });
     }
 
-    /// A checksum of the bytes just before `end`, which tells an append from a rewrite.
+    /// Returns a checksum of the bytes just before offset `end`. If the bytes before the file's old
+    /// end still have their old checksum, the file was appended to rather than rewritten.
     private long tailChecksum(long end) {
       CRC32C checksum = new CRC32C();
       if (file.regular()) {

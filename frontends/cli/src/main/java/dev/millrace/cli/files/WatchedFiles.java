@@ -22,30 +22,34 @@ import org.jspecify.annotations.Nullable;
 /// verification. A *marker* is a file that announces that an instrument's run is complete, so it is
 /// uploaded only after the other files in its folder. Not thread-safe.
 ///
-/// A file has *settled* when two scans that are at least the settle time apart, and all scans
-/// between them, saw the same size, modification time, change time and mode. File times are never
-/// compared with the clock, because an instrument's or file server's clock may be wrong. Inode
-/// numbers are ignored, because some network file systems don't keep them stable.
+/// A file is uploaded once it has *settled*, which means that its size, modification time, change
+/// time and mode have stayed the same in all scans for at least the *settle time*. File times are
+/// never compared with the clock, because an instrument's or file server's clock may be wrong.
+/// Inode numbers are ignored, because some network file systems don't keep them stable.
 ///
-/// A file that is appended to again and again would be uploaded whole after each pause. So after an
-/// append, the next upload waits until the file has been quiet for twice its last pause, or until
-/// an interval has passed that doubles with each upload. With a settle time of 10 s, a file that
-/// grows every 22 s is stored at intervals of about 40 s, 80 s, 160 s and so on, and again about 45
-/// s after its last write.
+/// A file that is appended to again and again would be uploaded whole after each pause, so its
+/// uploads are spaced out. After an append, the next upload happens at the earlier of two times:
+/// when the file has been quiet for twice as long as its last pause, or when a backoff interval has
+/// passed. That interval doubles with each upload. For example, with a settle time of 10 s, a file
+/// that grows every 22 s is stored at intervals of about 40 s, 80 s, 160 s and so on. It is stored
+/// a final time about 45 s after its last write.
 final class WatchedFiles {
   /// How many times an uploaded file is read again to verify that its content hasn't changed: once
   /// soon after its upload, and once later.
   static final int VERIFICATIONS = 2;
 
+  /// The delay before an uploaded file's first verification, as a multiple of the settle time.
   private static final int FIRST_CHECK_SETTLES = 6;
+
   private static final long LAST_CHECK_NANOS = Duration.ofHours(1).toNanos();
   private static final long MAX_RETRY_NANOS = Duration.ofMinutes(5).toNanos();
   private static final long CONFLICT_RETRY_NANOS = Duration.ofMinutes(10).toNanos();
   private static final long MAX_QUIET_NANOS = Duration.ofMinutes(10).toNanos();
   private static final long MAX_APPEND_INTERVAL_NANOS = Duration.ofHours(6).toNanos();
 
-  /// A multiple of the settle time. A file that keeps changing for this long is reported, and no
-  /// longer delays a marker that is older than it.
+  /// The time after which a file is overdue, as a multiple of the settle time. A file that keeps
+  /// changing for this long is reported. A marker also waits no longer than this for files that are
+  /// newer than the marker.
   private static final int OVERDUE_SETTLES = 12;
 
   /// The approximate number of already stored files whose change time (ctime) is read in one scan.
@@ -57,7 +61,7 @@ final class WatchedFiles {
     NONE,
     UPLOAD,
     VERIFY,
-    /// Verify in this step, because a marker is about to be stored.
+    /// Verify the file right away, because a marker for its folder is about to be stored.
     VERIFY_NOW
   }
 
@@ -82,7 +86,7 @@ final class WatchedFiles {
     long lastChangedNanos;
     long missingSinceNanos;
 
-    /// Set while the file's content isn't stored.
+    /// The state of the awaited upload, or null if the file isn't waiting for one.
     @Nullable Pending pending;
 
     @Nullable Growth growth;
@@ -112,6 +116,8 @@ final class WatchedFiles {
   }
 
   private final Map<String, State> states = new HashMap<>();
+
+  /// The files that are waiting to be uploaded, which are those with a `Pending` state.
   private final NavigableMap<String, State> waiting = new TreeMap<>();
 
   /// Files that the last scan didn't find, and that have been missing for less than the settle
@@ -162,6 +168,9 @@ final class WatchedFiles {
     return Action.NONE;
   }
 
+  /// Whether a file's change time differs from the recorded one. It is read in every scan for a
+  /// file that is waiting for upload or is below a new marker. Other files take turns (see
+  /// `CHANGE_TIMES_PER_SCAN`).
   private boolean hasNewChangeTime(String path, State state, LocalFile file) {
     return (state.pending != null
             || state.beforeMarker
@@ -216,8 +225,8 @@ final class WatchedFiles {
     return state.pending;
   }
 
-  /// Forgets the files that have been missing for the settle time, and returns them. A renamed file
-  /// is therefore due under its new name before its old name is forgotten.
+  /// Forgets the files that have been missing for the settle time, and returns them. Because of
+  /// this delay, a renamed file becomes due under its new name before its old name is forgotten.
   List<String> endScan(long nowNanos) {
     missing.values().removeIf(state -> state.lastScan == scanNumber);
     if (seenCount + missing.size() != states.size()) {
@@ -243,9 +252,9 @@ final class WatchedFiles {
     return gone;
   }
 
-  /// A new marker means that the files below its folder are finished. Their uploads are no longer
-  /// delayed in case they grow, and they are verified now, in case their content changed without
-  /// their times changing.
+  /// Prepares a file if it lies below the folder of a new marker, which means that the file is
+  /// finished. Its upload is no longer delayed in case it grows. It is also verified now, in case
+  /// its content changed although its times did not.
   private void prepareForMarker(String path, State state) {
     int end = 0;
     while (!foldersWithNewMarkers.contains(path.substring(0, end))) {
@@ -283,9 +292,15 @@ final class WatchedFiles {
     return pending != null && pending.marker;
   }
 
-  /// Returns a file that must be stored, or cleaned up, before this marker may be stored. Files
-  /// that are waiting for upload and are older than the marker always block it. Newer ones block it
-  /// only until `OVERDUE_SETTLES` times the settle time has passed since the marker last changed.
+  /// Returns a file in or below the marker's folder that must be dealt with before this marker may
+  /// be stored. The following files block a marker:
+  ///
+  /// - A waiting file that is older than the marker.
+  /// - A waiting file that isn't itself a marker, and has the same modification time.
+  /// - A waiting file that isn't itself a marker, and is newer. It blocks only until
+  ///   `OVERDUE_SETTLES` times the settle time has passed since the marker last changed.
+  /// - A file with a temporary name that has just disappeared, and whose stored copy must still be
+  ///   cleaned up.
   Optional<String> fileBlockingMarker(String marker) {
     State markerState = state(marker);
     String folder = SpecialFileNames.folder(marker);

@@ -124,7 +124,7 @@ public final class ImageImport {
         hasManifest |= name.equals("manifest.json") || name.equals("oci-layout");
       }
     } catch (IOException | MillraceException _) {
-      stop.check(); // Other failures recur, with a better message, when it is read.
+      stop.check(); // Ignore other failures: reading the file later reports them better.
     }
     // Treat an archive with an oversized tar header as an image, so that it is rejected safely. The
     // reader for conda archives would load that header into memory.

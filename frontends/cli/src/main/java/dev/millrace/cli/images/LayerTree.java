@@ -14,13 +14,15 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The file tree that results from applying a container image's layers in order. It holds only
-/// names and attributes, and records where each file's content can be found. A layer deletes a file
-/// with a *whiteout*: an entry with the file's name prefixed by `.wh.`. Not thread-safe.
+/// names and attributes, and records where each file's content can be found. Not thread-safe.
+///
+/// A layer deletes a file with a *whiteout*: an entry with the file's name prefixed by `.wh.`. A
+/// whiteout hides only what earlier layers created, so each node records in `lastLayer` the last
+/// layer that wrote at or below it.
 ///
 /// Paths are resolved as they would be inside the container, so no link can lead out of the tree.
-/// For example, after a layer has linked `lib` to `/usr/lib`, a later entry `lib/a.so` creates
-/// `usr/lib/a.so`, and the whiteout `lib/.wh.b.so` deletes `usr/lib/b.so`. A whiteout hides only
-/// what earlier layers created, so each name remembers the last layer that wrote at or below it.
+/// For example, suppose that a layer has linked `lib` to `/usr/lib`. A later entry `lib/a.so` then
+/// creates `usr/lib/a.so`, and the whiteout `lib/.wh.b.so` deletes `usr/lib/b.so`.
 final class LayerTree {
   /// The limit on the entries of all layers, including the folders that they imply.
   static final int MAX_ENTRIES = ImageSettings.MAX_ENTRIES;

@@ -46,9 +46,10 @@ final class CutOptions {
             KEEP_HEADER);
   }
 
-  /// Returns the setting for inputs that aren't split, and rejects conflicting options. The options
-  /// that merge the headers of several tasks' outputs are still allowed, except with `--each`,
-  /// which doesn't join outputs.
+  /// Returns the `Cut` for inputs that aren't split, and rejects the options that would split them.
+  /// `--keep-header` and `--header-prefix` are still allowed, because they also merge the headers
+  /// of the tasks' outputs. With `--each`, outputs aren't joined, so those two are rejected as
+  /// well.
   ///
   /// @param option the option that makes each task read one whole file
   private static Cut unsplitCut(Arguments arguments, String option) {

@@ -37,11 +37,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// The local output folder of `run --each`, which receives one output per input.
+/// The local output folder of `run --each`, which receives one output per input. An *output* is the
+/// result for one input, and is either a file or a folder of files.
 ///
-/// The job writes its outputs to the system bucket for uploaded inputs, under a prefix that stays
-/// the same when the command is repeated, so the node can tell which outputs are up to date. The
-/// outputs that the folder lacks are then downloaded, and outdated files from earlier runs
+/// The job writes its outputs to the system bucket for uploaded inputs. The prefix there stays the
+/// same when the command is repeated, so the node can tell which outputs are up to date. The
+/// outputs that the local folder lacks are then downloaded, and outdated files from earlier runs
 /// ([WrittenFiles]) are removed. Outputs whose inputs no longer exist (*orphans*) are reported, or
 /// removed with `--prune`.
 final class EachOutputs implements RunOutput {
@@ -124,8 +125,8 @@ final class EachOutputs implements RunOutput {
     download(jobs.progress(id).job().spec().outputKey() + "/", session);
   }
 
-  /// Records that a job has failed. From then on, an output with no files may belong to a failed
-  /// input, so its earlier files are kept.
+  /// Records that a job has failed. An output for which no files were stored may then belong to an
+  /// input that failed, so the local files from earlier runs are kept for that output.
   void jobFailed() {
     someFailed = true;
   }
@@ -193,8 +194,8 @@ final class EachOutputs implements RunOutput {
     }
   }
 
-  /// Returns the selected earlier outputs that may be removed. An output that is now an input of
-  /// this command is kept.
+  /// Returns the files from earlier runs that match `selected` and may be removed. A file that is
+  /// now an input of this command is never returned.
   private List<Written> removable(WrittenFiles written, Predicate<Written> selected) {
     return written.existing(
         selected.and(file -> !inputs.has(PathNames.slashed(written.pathOf(file)))));

@@ -22,8 +22,12 @@ import java.util.Set;
 /// once, from one thread.
 ///
 /// Options are parsed as the instruction will parse them, so an option's value is never mistaken
-/// for a file. This includes options that the standard Unix tool of the same name has but the
-/// instruction lacks. For those, the user is told what to type instead before any file is read.
+/// for a file. The parser also knows the options that the standard Unix tool of the same name has
+/// but the instruction lacks. If one of those is used, the user is told what to type instead,
+/// before any file is read.
+///
+/// In an `Option`, `Use.WORD` marks a positional argument, and `usual()` is the default value. A
+/// positional argument without a default is required.
 final class ProgramArguments {
   private final InstructionInfo program;
   private final KnownOptions knownOptions;

@@ -70,9 +70,10 @@ final class QueryUploads {
     return result.toString();
   }
 
-  /// Rewrites each name that reaches into a Delta table without passing through the table's folder,
-  /// so that the log and the partition folders become part of the labels. For example, in the
-  /// working folder `t/ward=A`, the name `*.parquet` becomes `../ward=A/*.parquet`.
+  /// Rewrites each name that refers to files inside a Delta table, but whose path doesn't include
+  /// the table's root folder. The rewritten path does, so the file labels include the partition
+  /// folders, and the table's log can be labelled too. For example, in the working folder
+  /// `t/ward=A`, the name `*.parquet` becomes `../ward=A/*.parquet`.
   static String throughDeltaTables(String sql, Session session) {
     var uploads = new QueryUploads(List.of(), Optional.empty(), session);
     String result = sql;

@@ -379,6 +379,10 @@ public final class RunInputs {
         () -> files.stat(ObjectRef.current(BucketName.INPUTS, key)));
   }
 
+  /// Returns the key under which a local file is uploaded. For a regular file, it contains a hash
+  /// of the file's path, size, times and identity, so an unchanged file gets the same key again. A
+  /// stream, or a file that changed too recently for its timestamp to be reliable, gets a key with
+  /// a random part.
   private ObjectKey key(LocalFile file) {
     FileTime changed = file.modified();
     Object identity = file.identity();

@@ -108,8 +108,9 @@ final class RunSubmission {
     }
   }
 
-  /// Removes the outputs of deleted inputs after a batched run. Only the complete request shows
-  /// which inputs are gone, and it fits into one job once its outputs are up to date.
+  /// Removes the outputs of deleted inputs after a batched run. No single batch shows which inputs
+  /// are gone, so the complete request is submitted once more. It now fits into one job, because
+  /// its outputs are up to date.
   private void prune(JobRequest completeRequest, RunOutput sink) {
     if (detach) {
       session.printNotice(
@@ -157,8 +158,8 @@ final class RunSubmission {
   }
 
   /// Makes the first Ctrl-C ask for confirmation instead of cancelling the job. This requires an
-  /// interactive user and a separate node: a job in this process couldn't continue, because the
-  /// terminal also sends Ctrl-C to its programs.
+  /// interactive user, and a node that runs in another process. If the job ran in this process, it
+  /// couldn't continue anyway, because the terminal also sends Ctrl-C to the job's programs.
   private Terminal.Registration askBeforeCancelling(JobId id) {
     if (!session.interactive() || !session.millrace().remote()) {
       return () -> {};

@@ -35,11 +35,12 @@ final class WrittenFiles {
   private static final String MANIFEST_FOLDER = "outputs";
   private static final String SEPARATOR = "\0";
 
-  /// An entry of the manifest.
+  /// An entry of the manifest. Each input has one *output*, which is either a single file or a
+  /// folder of files.
   ///
-  /// @param path the file's path relative to the folder
+  /// @param path the file's path relative to the output folder
   /// @param md5 the MD5 of the bytes that were written
-  /// @param output the path of the output that the file belongs to
+  /// @param output the path of the input's output: this file itself, or the folder that contains it
   /// @param input the input's full name, as in [InputNames]
   record Written(String path, String md5, String output, String input) {}
 
@@ -84,7 +85,7 @@ final class WrittenFiles {
           file.path(), String.join(SEPARATOR, file.md5(), file.output(), file.input()));
     }
     try {
-      // house: it becomes the list by a rename
+      // house: a lint waiver, because this temporary file is renamed to become the manifest
       Path next = Files.createTempFile(Files.createDirectories(manifestFolder), "next", "");
       try (OutputStream out = Files.newOutputStream(next)) {
         saved.store(out, folder.toString());

@@ -94,7 +94,8 @@ public final class AtomicFile implements AutoCloseable {
         if (isSpecial(target)) {
           return new AtomicFile(target, null, SpecialFiles.append(target), FileAttributes.NONE);
         }
-        // A file that was stored read-only may replace its earlier copy.
+        // A read-only file is normally not replaced. The exception is a download that was itself
+        // stored as read-only, because the existing file may be its earlier copy.
         if (!Files.isWritable(target) && !attributes.readOnly()) {
           throw new AccessDeniedException(target.toString());
         }

@@ -20,8 +20,8 @@ public final class KeyFolder {
   private final Path root;
   private final Path realRoot;
   private final DataFolders data = new DataFolders();
-  // The earlier keys that are prefixes of the current key. Only these can be files where the
-  // current key needs a folder.
+  // The earlier keys that are prefixes of the current key. Only such a key can have put a file
+  // where the current key needs a folder, as `a` does for `a/b`.
   private final Deque<String> earlierPrefixKeys = new ArrayDeque<>();
   private final NameCollisions collisions = new NameCollisions();
 

@@ -63,7 +63,8 @@ public final class LocalNames {
     return conflict(key);
   }
 
-  /// Explains why a key is [#forbiddenReason], or refers to an existing file with another spelling.
+  /// Explains why a key can't be used as a path: either the platform forbids it
+  /// ([#forbiddenReason]), or it would refer to an existing file whose name is spelled differently.
   public Optional<String> conflict(String key) {
     return forbiddenReason(root, key).or(() -> spellingConflict(key));
   }

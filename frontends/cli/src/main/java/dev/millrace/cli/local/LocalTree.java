@@ -48,6 +48,11 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     record Failed(MillraceException error) implements Found {}
   }
 
+  /// A child of a folder, ready to be returned or descended into.
+  ///
+  /// @param sortName its name, with `/` appended for a folder, so that entries sort like keys
+  /// @param found what to return for it. It is ignored if `folder` is set
+  /// @param folder the folder to descend into, or null if there is none
   private record Entry(String sortName, Found found, @Nullable Folder folder) {}
 
   private record Folder(Path path, String prefix, Object identity) {}

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class NameCollisions {
   private static final Pattern IGNORABLE = Pattern.compile("\\p{Cf}|[. ]+$");
 
-  /// The names in each folder above the latest name, by folded form. Other folders are forgotten.
+  /// The known names in the folder that was checked last and in its ancestors, grouped by their
+  /// `fold`ed form. Other folders are forgotten.
   private final Map<Path, Map<String, List<String>>> folders = new HashMap<>();
 
   private @Nullable Boolean ignoresCase;
@@ -53,7 +54,8 @@ final class NameCollisions {
 
   /// Returns the differently spelled file that a name refers to, if any. Writes nothing.
   Optional<String> existingEquivalentName(Path folder, String name) throws IOException {
-    // The extra lookups avoid listing folders on a case-sensitive file system.
+    // A file system that ignores case also finds an ASCII name in upper and in lower case. Testing
+    // that first avoids listing the folder on a case-sensitive file system.
     if (!exists(folder, name)
         || (isAscii(name)
             && !(exists(folder, name.toUpperCase(Locale.ROOT))

@@ -74,6 +74,8 @@ public final class DoctorCommand implements Command {
   /// @param refuses whether even an administrator's commands are refused
   private record Verdict(boolean refuses, String text) {}
 
+  /// Checks this machine's sandbox level against the store's policy: first for an administrator's
+  /// commands, and then for those of other users.
   private static Verdict verdict(SandboxLevel level, Session session) {
     var allowed = new Verdict(false, "allows commands and SQL at this level");
     if (level == SandboxLevel.FULL) {

@@ -18,10 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Runs `doctor --network`, which measures the network links between the machines one at a time.
+/// Runs `doctor --network`, which measures the network links between the machines one at a time. In
+/// the code and the JSON output, a *line* is the network link from one machine to another.
 final class NetworkCheck {
-  /// How many other machines each machine sends to. Two are enough to tell whether its own link or
-  /// a partner's is slow.
+  /// The number of other machines that each machine sends test data to. Two are enough to tell
+  /// whether a slow result is caused by the sender's link or by a receiver's.
   private static final int PARTNERS = 2;
 
   private final Session session;

@@ -17,6 +17,7 @@ import java.util.function.Predicate;
 ///
 /// @param machines one node from each machine
 /// @param storing the names of the machines that store files
+/// @param lines the measurements, each from one machine to another
 record NetworkReport(List<Member> machines, List<String> storing, List<Measured> lines) {
   /// The factor at which a link counts as much slower. Ethernet speed grades differ by more than
   /// this, and measurements of equal links by less.

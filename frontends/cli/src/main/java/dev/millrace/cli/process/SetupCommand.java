@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// Installs this machine's node as a systemd service. It first starts the node once outside
 /// systemd, so that the user sees the error if creating or joining a cluster fails. Every step is
 /// safe to repeat.
+///
+/// `clusterOptions.found()` is true if the user asked to found (create) a new cluster. A node
+/// counts as an existing cluster member if its data directory contains a `gateways` file.
 public final class SetupCommand implements Command {
   /// The environment variable that names a folder to use in place of `/`, for tests.
   private static final String ROOT_VARIABLE = "MILLRACE_SETUP_ROOT";
@@ -141,7 +144,7 @@ public final class SetupCommand implements Command {
   }
 
   /// Builds the `up` command for the first start. The address and machine name are detected only
-  /// for a new member, because an existing member must keep its address and its name, which is its
+  /// for a new member. An existing member must keep both, and its machine name also determines its
   /// failure domain.
   private static List<String> firstStart(
       Arguments arguments, NodeAccess.ClusterOptions clusterOptions, boolean alreadyMember) {
@@ -181,7 +184,10 @@ public final class SetupCommand implements Command {
     return session.access().supervision().processes(service.home()).stream().findFirst();
   }
 
-  /// Waits until the service runs, and returns the address of its API.
+  /// Waits until the service runs, and returns the address of its API, if it has one.
+  ///
+  /// @param gateway whether the node served an API during the first start, in which case this waits
+  ///   for the API too
   private static Optional<URI> await(
       NodeService service, boolean gateway, Duration timeout, Session session) {
     for (long left = timeout.dividedBy(PAUSE); left > 0; left--) {

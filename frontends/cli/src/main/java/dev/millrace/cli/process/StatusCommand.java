@@ -79,7 +79,8 @@ public final class StatusCommand implements Command {
   }
 
   /// Whether the data directory has no node of its own, and only holds a login or the addresses of
-  /// gateways.
+  /// gateways. A node's data directory is recognized by a file named `home`, which contains the
+  /// node id.
   private static boolean isClient(Path home) {
     return Files.exists(home.resolve(Login.FILE))
         || (Files.exists(home.resolve("gateways")) && !Files.exists(home.resolve("home")));

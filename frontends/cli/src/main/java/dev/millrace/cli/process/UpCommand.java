@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// `millrace up` starts the node, and runs it until it is stopped. It can also create or join a
-/// cluster.
+/// `millrace up` starts the node, and runs it until it is stopped. It can also join a cluster, or
+/// found (create) a new one, which `ClusterOptions.found()` indicates.
 public final class UpCommand implements Command {
   private static final int LAST_PORT = 65_535;
 

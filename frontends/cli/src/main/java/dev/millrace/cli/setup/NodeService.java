@@ -69,6 +69,7 @@ public final class NodeService {
     return user;
   }
 
+  /// Whether a node has already used the data directory, which then contains a file named `home`.
   private boolean hasData() {
     return Files.exists(home.resolve("home"));
   }
@@ -230,7 +231,12 @@ public final class NodeService {
     return new SeLinux(root, tools).explain(failure, launcher);
   }
 
-  /// Points a user's commands at this node, unless the user already has a home of their own.
+  /// Points a user's `millrace` commands at this node, by writing the node's address and
+  /// administrator token to `~/.millrace`.
+  ///
+  /// Nothing is changed if that folder is already in use. That is the case if it holds a node
+  /// (`home`), a login (`login`), a local test cluster (`local`), or a `gateways` file that wasn't
+  /// written by an earlier setup.
   ///
   /// @return whether the user's commands now go to this node
   public boolean connectUserToNode(String person, URI api) {

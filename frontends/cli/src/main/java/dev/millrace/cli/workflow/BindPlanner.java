@@ -142,8 +142,9 @@ final class BindPlanner {
         .toList();
   }
 
-  /// Binds the Python packages for a Snakemake `script:` rule. Snakemake asks for all of them, but
-  /// if they are too large, only its own packages are bound.
+  /// Binds the Python packages for a Snakemake `script:` rule. Snakemake asks for whole folders of
+  /// installed packages. If such a folder is too large to upload, only Snakemake's own packages in
+  /// it are bound.
   private List<Step.Bind> snakemakeCode(Volume volume) {
     try {
       return List.of(bind(readOnly(volume)));

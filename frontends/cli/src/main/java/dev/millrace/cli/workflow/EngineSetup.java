@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Builds the environment variables and options that make a workflow engine, such as Nextflow, use
-/// containers, and size its work by the cluster instead of this PC. Variables are set for all
-/// engines, so they also reach an engine that a script starts. The user's own settings take
-/// precedence.
+/// Builds the environment variables and options for a workflow engine, such as Nextflow. They make
+/// the engine use containers, and size its work by the cluster instead of this PC. The variables of
+/// all supported engines are always set, so they also reach an engine that a script starts. The
+/// user's own settings take precedence.
 final class EngineSetup {
   /// The variable that holds the run's ID.
   static final String RUN_VARIABLE = "MILLRACE_WORKFLOW_RUN";
@@ -140,10 +140,15 @@ final class EngineSetup {
     return command;
   }
 
-  /// Before Java 21, Nextflow runs only `poolSize` local tasks at once. Without `resourceLimits`,
-  /// it refuses a task that is larger than the cluster, and a task that is larger than a worker
-  /// would plan with memory that it doesn't get. Only a selector overrides a process's own
-  /// `scratch`, which would be a folder on this PC.
+  /// Writes a Nextflow configuration file, and returns its path. The file has these settings:
+  ///
+  /// - `poolSize` is raised, because before Java 21, Nextflow runs only that many local tasks at
+  ///   once.
+  /// - `resourceLimits` caps a task at the size of the largest worker. Without it, Nextflow would
+  ///   refuse a task that is larger than the cluster. A task that is only larger than a worker
+  ///   would count on memory that it doesn't get.
+  /// - `scratch` is turned off, because it would be a folder on this PC. This needs a `withName`
+  ///   selector, since only a selector overrides a process's own setting.
   private Path nextflowConfig() {
     String config =
         """
@@ -170,7 +175,9 @@ final class EngineSetup {
     return standIns.write("nextflow.config", config + containers.orElse(""));
   }
 
-  /// For Snakemake, both `--cores all` and `--cores` without a value mean all cores of this PC.
+  /// Adds Snakemake's options to `command`, including the number of cores to use. Snakemake takes
+  /// both `--cores all` and `--cores` without a value to mean all cores of this PC, so both are
+  /// replaced with `cores`.
   static void addSnakemake(List<String> command, int cores, int largestCores) {
     for (int i = 1; i < command.size(); i++) {
       String word = command.get(i);

@@ -36,7 +36,8 @@ final class LocalUploads {
   static final int MAX_FILES = 10_000;
   static final long MAX_BYTES = 256 * ByteUnits.MIB;
 
-  /// Job inputs expire, and a step would see an expired folder as empty.
+  /// The age at which a file is uploaded again. Job inputs expire, and a step would see an expired
+  /// folder as empty.
   private static final Duration MAX_AGE = Duration.ofDays(1);
 
   private record Upload(String key, long timeMillis) {}

@@ -19,8 +19,10 @@ import java.util.stream.Stream;
 
 /// Emulates the commands of `singularity` and `apptainer` for a workflow engine, such as Snakemake,
 /// that runs under `millrace workflow`. Each container runs as a job in the cluster, called a
-/// *step*. Engines pull an image into a file and then run that file, so `pull` writes a placeholder
-/// that contains the image's reference. Thread-safe.
+/// *step*. Thread-safe.
+///
+/// Engines pull an image into a file and then run that file. So `pull` writes a placeholder file
+/// that contains the image's reference, and `exec` and `run` read the reference back from it.
 final class SingularityCommands {
   private static final String SCHEME = "docker://";
   private static final String PLACEHOLDER = "# A placeholder written by 'millrace workflow' for\n";
@@ -163,9 +165,12 @@ final class SingularityCommands {
     return request;
   }
 
-  /// Adds the step's environment variables. The real Singularity passes on the whole environment.
-  /// But a step's variables are stored with its job, so only those that the engine has set are
-  /// passed on, and the user's tokens stay on this PC.
+  /// Adds the step's environment variables.
+  ///
+  /// The real Singularity passes on the whole environment. But a step's variables are stored with
+  /// its job, and the user's tokens must stay on this PC. So a variable is passed on only if the
+  /// engine has set it, which shows as a difference from `initialVariables`, or if its name ends
+  /// with `_THREADS`.
   private void addVariables(ContainerRequest request, ToolOptions.Parsed parsed, StandInCall call) {
     if (Set.of("--cleanenv", "--containall", "--compat").stream().noneMatch(parsed::flag)) {
       call.variables()
@@ -197,8 +202,9 @@ final class SingularityCommands {
     extendPath(request);
   }
 
-  /// Singularity evaluates an `--env-file` as a shell script. This accepts only the lines whose
-  /// meaning doesn't depend on that, and returns them as `NAME=VALUE`.
+  /// Converts a line of an `--env-file` to `NAME=VALUE`. Singularity evaluates such a file as a
+  /// shell script. This method accepts only plain assignments, which need no shell, and rejects any
+  /// other line.
   static String assignment(String line) {
     Matcher parts = ASSIGNMENT.matcher(line);
     if (!parts.matches()) {
@@ -226,7 +232,7 @@ final class SingularityCommands {
     Path directory = call.workingDirectory();
     boolean contained =
         Set.of("--contain", "--containall", "--compat").stream().anyMatch(parsed::flag);
-    // The workflow's folder takes the place of the home directory, which is bound by default.
+    // Singularity binds the home directory by default. Bind the workflow's folder in its place.
     if (!contained && !parsed.flag("--no-home")) {
       request.volumes.add(new Volume(folder.root(), folder.root().toString(), true, true));
     } else if (!contained && folder.contains(directory)) {
@@ -246,7 +252,8 @@ final class SingularityCommands {
     parsed
         .value("--pwd")
         .ifPresent(path -> request.workingDirectory = DockerRun.containerPath(path));
-    // As with other variables, those of the user's shell describe this PC, and are left out.
+    // Use the bind variables only if the engine has set them. Values inherited from the user's
+    // shell describe this PC, and are left out.
     Stream<String> boundByVariables =
         call.variables().entrySet().stream()
             .filter(one -> one.getKey().matches("(SINGULARITY|APPTAINER)_BIND(PATH)?"))

@@ -25,11 +25,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /// Submits, awaits and cancels workflow steps (containers that run as jobs), retrying while the
-/// cluster is unreachable. A workflow engine treats any failure as the step's own, and would give
-/// up hours of work over a restarted gateway. Thread-safe.
+/// cluster is unreachable. Without the retries, a workflow engine would treat an outage as a
+/// failure of the step, and give up hours of work because a gateway restarted. Thread-safe.
 final class StepClient {
-  /// The server cancels a step once this process has been unreachable for this long. After a crash,
-  /// the guard process cancels it immediately.
+  /// The server cancels a step once this process has been unreachable for this long. If this
+  /// process crashes, a separate guard process (see `StandIns`) cancels the step immediately.
   static final int LEASE_SECONDS = 600;
 
   private static final Duration PAUSE = Duration.ofSeconds(2);

@@ -33,14 +33,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Runs each container that a workflow engine starts as a job in the cluster, called a *step*, and
-/// waits for it. The engine works in a FUSE mount of a stored folder, and the step reads and writes
-/// that same folder in the store. Thread-safe.
+/// waits for it. Thread-safe.
+///
+/// The engine works in a FUSE mount of a stored folder, and the step reads and writes that same
+/// folder in the store. The engine starts a container by calling a *stand-in*, a script that
+/// replaces `docker` or a similar tool and forwards the call to this process. A *bind* is a file or
+/// folder that is mounted into the container.
 final class StepRunner {
   /// Docker's exit status for a container that could not be run.
   static final int NOT_RUN = 125;
 
-  /// The size limit for storing files that are still open. Larger ones are probably still being
-  /// written, and would be uploaded for every step.
+  /// Before a step starts, files that are still open are stored if they are at most this large.
+  /// Larger ones are probably still being written, and would be uploaded again for every step.
   private static final long MAX_OPEN_FILE_BYTES = 16 * ByteUnits.MIB;
 
   /// The engines' own logs, which stay open while steps run, and which no step reads.
@@ -48,7 +52,8 @@ final class StepRunner {
       Pattern.compile(
           "(?s)(.*/)?(\\.command\\.(begin|log|out|err)|\\.exitcode|\\.nextflow.*|\\.snakemake/(log|metadata|incomplete|locks)/.*)");
 
-  /// A variable that Snakemake sets for every rule, which identifies it when a script started it.
+  /// A variable that Snakemake sets for every rule. It shows that the engine is Snakemake even if a
+  /// wrapper script started it, so that the program's name doesn't.
   private static final String SNAKEMAKE_VARIABLE = "VECLIB_MAXIMUM_THREADS";
 
   private final StepClient steps;
@@ -188,7 +193,8 @@ final class StepRunner {
   }
 
   /// Returns the stored file from which the step reads its standard input, if it has any. A step
-  /// can only read a stored file, so a pipe is first read to its end and uploaded.
+  /// can only read a stored file, so a pipe is first read to its end and uploaded. A step gets no
+  /// input from a device, or from a stream that a known engine merely inherited (see `isOwnInput`).
   private Optional<ObjectRef> input(StandInCall call) {
     StandInCall.Descriptor input = call.input();
     boolean knownEngine =
@@ -216,7 +222,7 @@ final class StepRunner {
   }
 
   /// Whether the stream is this process's own standard input. Snakemake lets every rule inherit
-  /// that input, which never ends under `ssh` or CI.
+  /// that input. Under `ssh` or CI it never ends, so reading it to its end would block forever.
   private static boolean isOwnInput(StandInCall.Descriptor input) {
     try {
       return Files.readSymbolicLink(Path.of("/proc/self/fd/0")).toString().equals(input.target());
@@ -256,9 +262,12 @@ final class StepRunner {
         run.timeLimit().map(Duration::toMillis).orElse(limits.timeMillis()));
   }
 
-  /// Whether the requested memory is a minimum instead of a limit. CWL and WDL declare the least
-  /// memory that a step needs, and normally enforce no limit. Their engines pass the figure on only
-  /// because [EngineSetup] asks them to.
+  /// Whether the requested memory is a minimum instead of a limit. The workflow languages CWL and
+  /// WDL declare the least memory that a step needs, and normally enforce no limit. Their engines
+  /// pass the figure on only because [EngineSetup] asks them to.
+  ///
+  /// A CWL step is recognized by the location of its container id file, and a WDL step by miniwdl's
+  /// working directory.
   private boolean isMemoryMinimum(ContainerRequest request) {
     Path cwlIds = standIns.folder().resolve(EngineSetup.CWL_ID_FOLDER);
     return request.idFile.filter(file -> file.startsWith(cwlIds)).isPresent()
@@ -307,8 +316,9 @@ final class StepRunner {
                 .toList());
   }
 
-  /// Passes on the streams of a step whose standard output is redirected to a file in the mount. If
-  /// that file is still empty, it gets the output without a transfer through this PC.
+  /// Passes on the standard output and error of a finished step whose standard output is redirected
+  /// to a file in the mount. If that file is still empty, it is filled directly in the store,
+  /// without a transfer through this PC.
   private void deliver(JobId id, StepResult result, Path file, StandInCall call) {
     if (result.stdoutBytes() > 0) {
       // If both streams go to one file, they have to share its offset.

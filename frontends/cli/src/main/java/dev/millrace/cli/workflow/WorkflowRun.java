@@ -45,6 +45,8 @@ final class WorkflowRun {
   private final DockerCommands docker;
   private final SingularityCommands singularity;
   private final AtomicInteger localSteps = new AtomicInteger();
+
+  /// The exit status to return after an interrupt, or 0 if there has been none.
   private volatile int interruptedStatus;
 
   WorkflowRun(Session session, RunSettings run, WorkflowFolder folder, StandIns standIns) {
@@ -91,7 +93,8 @@ final class WorkflowRun {
     return interruptedStatus == 0 ? engine.exitValue() : interruptedStatus;
   }
 
-  /// Cancels the steps, but keeps the mount until the engine has saved its state.
+  /// Handles an interrupt by cancelling the steps and asking the engine to exit. The mount is kept
+  /// until the engine has saved its state. Ctrl-C after an earlier interrupt kills the engine.
   private void interrupt(EngineProcesses processes, int status) {
     if (interruptedStatus != 0 && status == INTERRUPTED) {
       kill(processes);

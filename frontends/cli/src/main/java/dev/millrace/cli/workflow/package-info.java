@@ -1,4 +1,5 @@
-/// `millrace workflow`, which runs the containers of a workflow engine as jobs.
+/// `millrace workflow`, which runs the containers of a workflow engine, such as Nextflow, as jobs.
+/// Each such job is called a *step*.
 ///
 /// Start with [WorkflowCommand]. It mounts a stored folder, and runs the engine there with the
 /// settings from [EngineSetup]. [StandIns] puts scripts named `docker`, `podman`, `singularity` and

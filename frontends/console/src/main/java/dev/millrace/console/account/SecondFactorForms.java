@@ -15,6 +15,9 @@ import java.util.List;
 
 /// The two-factor step of the sign-in forms. It is inserted into the form's `data-step` element and
 /// submitted together with the name and password, so the gateway keeps no state between steps.
+///
+/// A user who has a second factor is asked for a code (`SECOND_FACTOR_NEEDED`). A user who must
+/// have one but hasn't set it up (`SECOND_FACTOR_MISSING`) is asked to enrol first.
 public final class SecondFactorForms {
   /// A second-factor secret and its QR code.
   ///
@@ -76,6 +79,9 @@ public final class SecondFactorForms {
     onSignedIn.run();
   }
 
+  /// Handles both steps of setting up a second factor. The first submission shows a new secret as a
+  /// QR code. The second has the field `enrolling`, and confirms the secret with a code. It signs
+  /// the user in, and shows the recovery codes.
   private static void enrol(ConsoleRequest request, AccountOperations.SignIn apiRequest) {
     if (request.form().checked("enrolling")) {
       SecondFactorConfirmed confirmed =

@@ -83,7 +83,8 @@ public final class SignInPages {
     }
   }
 
-  /// Returns why the browser's session was rejected, or an empty string if it has simply ended.
+  /// Returns why the browser's session was rejected. Returns an empty string if the session is
+  /// valid, or if the error has no specific explanation because the session has simply ended.
   private static String whySignedOut(ConsoleRequest request) {
     try {
       request.authenticate();

@@ -31,7 +31,8 @@ public final class SettingsPages {
   private static final long MAX_DAYS = 36_500;
 
   public record Entry(Bucket bucket, KeepRule rule) {
-    /// How long current files are kept and locked, with one line for each rule.
+    /// Returns the text that says how long current files are kept and locked, with one line for
+    /// each rule. If the rule is `byRequests`, each download keeps a file for another period.
     public List<String> files() {
       String kept = rule.byRequests() ? period(rule.periodMillis()) + " per download" : "Forever";
       Optional<String> lock =

@@ -29,9 +29,12 @@ import java.util.stream.Stream;
 
 /// Works out how to read each selected recording (a file of vital signs or ECG) before the console
 /// starts its analysis. A `Template` describes how to read a recording, such as its time format and
-/// the meaning of each column. Where a file is ambiguous, for example between day-first and
-/// month-first dates, it raises a question (`FormatQuestion`) for the user. An answer changes the
-/// template only for the files that raised the question.
+/// the meaning of each column. A *table* is a recording that consists of rows and columns, and only
+/// tables have a preview.
+///
+/// A file may be ambiguous, for example between day-first and month-first dates. Reading it then
+/// raises a question (`FormatQuestion`) for the user. An answer changes the template only for the
+/// files that raised the question.
 public final class AnalysisPlan {
   private static final int MAX_PREVIEWS = 10;
 
@@ -67,7 +70,8 @@ public final class AnalysisPlan {
   private final Template baseTemplate;
   private final Form form;
 
-  /// Reads the first rows of each table.
+  /// Builds the plan by reading the first rows of each table, and applying the answers that `form`
+  /// already contains.
   ///
   /// @param leftOut the selected files that are not recordings, each with the reason
   AnalysisPlan(
@@ -141,8 +145,10 @@ public final class AnalysisPlan {
     }
   }
 
-  /// Returns the clock questions from the reports of earlier failed analyses. A clock jump deep
-  /// inside a file is only found when the job reads the whole file.
+  /// Returns the questions about a file's timestamps that earlier failed analyses raised
+  /// (`Report.doubts`), and that `template` doesn't answer yet. The first rows can't raise these
+  /// questions, because a clock jump deep inside a file is only found when the job reads the whole
+  /// file.
   private List<FormatQuestion> questionsFromFailedAnalyses(StoredSource main, Template template) {
     boolean hasZone = template.clock().flatMap(Template.Timing::zone).isPresent();
     boolean hasTimeOfDayFormat =
@@ -172,8 +178,10 @@ public final class AnalysisPlan {
     return answer.substring(answer.indexOf('=') + 1);
   }
 
-  /// Returns the template with all answers applied, under a new name. Answers that don't apply to
-  /// every table are stored with the names of their files.
+  /// Returns the template with all answers applied, under a new name. An answer becomes a general
+  /// setting if it was given for every table, or if it is the only answer for its setting and
+  /// matches `SAFE_FOR_ALL_FILES`. Any other answer is stored together with the names of the files
+  /// that it applies to.
   Template templateWithAnswers(String name) {
     Template template = baseTemplate.withAnswer("name", name);
     List<String> answers =
@@ -197,6 +205,8 @@ public final class AnalysisPlan {
     return template;
   }
 
+  /// Returns a recording's file name, or its full path if another selected recording has the same
+  /// file name.
   private String shortestName(Item item) {
     String name = item.recording().files().getFirst().name();
     return items.stream()
@@ -224,8 +234,10 @@ public final class AnalysisPlan {
     return items.stream().filter(item -> item.preview().isPresent());
   }
 
-  /// Returns the tables to preview on the page. Tables for which the user has chosen column
-  /// meanings come first, so that those choices stay in the form.
+  /// Returns up to `MAX_PREVIEWS` tables to preview on the page. Tables for which the user has
+  /// chosen column meanings come first, because their fields must stay on the page for those
+  /// choices to be submitted again. Next come tables with a question, an answer or a failure, and
+  /// then tables with warnings.
   public List<Item> previews() {
     return tables()
         .sorted(

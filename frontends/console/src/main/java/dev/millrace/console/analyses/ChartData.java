@@ -27,8 +27,9 @@ public final class ChartData {
   /// @param beats whether the values are `BeatLabel` numbers, which classify heartbeats, rather
   ///   than measurements
   public record Table(Report.Chart chart, boolean beats, Timeline timeline, ChartView view) {
-    /// Returns the symbol of a single beat or, for a column of several beats, whether they are all
-    /// normal.
+    /// Returns the text for one column of a beat chart. If each column is a single beat, this is
+    /// the beat's symbol. If columns cover an interval, it says whether all beats in the interval
+    /// are normal (`N`).
     public String label(ChartView.Column column) {
       List<BeatLabel> labels = Arrays.asList(BeatLabel.values());
       BeatLabel highest = labels.get(Math.clamp((int) column.max(), 0, labels.size() - 1));

@@ -35,7 +35,8 @@ public record ChartGroup(
   }
 
   /// Returns the non-empty chart groups for one person: vital signs, waveforms and the ECG's heart
-  /// rate.
+  /// rate. The chart of detected beats belongs to no group, but is attached to the series of the
+  /// ECG lead.
   ///
   /// @param leadingVitalSigns the vital signs whose charts come first, in this order
   static List<ChartGroup> of(
@@ -103,7 +104,8 @@ public record ChartGroup(
   }
 
   /// Returns the time spans, in seconds, that get a zoom button. All are shorter than the
-  /// recording, and only waveforms get more than three.
+  /// recording. A waveform group, which is the only kind with an initial zoom, gets all such spans,
+  /// and other groups get the longest three.
   public List<Integer> spans() {
     List<Integer> shorter =
         List.of(1, 10, 60, 600, 3600, 8 * 3600).stream()

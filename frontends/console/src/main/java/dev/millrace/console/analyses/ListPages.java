@@ -90,8 +90,9 @@ public final class ListPages {
       return rows.stream().limit(MAX_LINES).toList();
     }
 
-    /// Returns the vital signs that get a column. Those with limits or scores come first, followed
-    /// by those that occur in the most rows.
+    /// Returns the vital signs that get a column, followed by the values from users' scripts. Vital
+    /// signs with limits or scores come first, because each of their rows is given the large weight
+    /// `MAX_LINES`. The others are ordered by the number of rows in which they occur.
     public List<String> signs() {
       Map<String, Integer> weights = new LinkedHashMap<>();
       for (CohortRow cohortRow : page.recordings().stream().flatMap(CohortRow::of).toList()) {

@@ -35,6 +35,11 @@ import java.util.stream.Stream;
 /// One page of the console's list of recordings (files of vital signs or ECG) in a folder and its
 /// subfolders, sorted by key. Each row pairs a recording with its newest analysis, if it has one.
 ///
+/// A stored recording shows the analysis of its current contents (`findByContent`), or else one
+/// that the user may see only because they can read the recording (`findThroughRecordingAccess`).
+/// Analyses are also listed by name (`newestByKey`). That gives rows to recordings that are deleted
+/// or stored elsewhere, and reveals the files that have changed since they were analysed.
+///
 /// @param next the key after which the next page begins
 public record RecordingList(List<RecordingRow> recordings, Optional<String> next) {
   private static final int PAGE_RECORDINGS = CohortOperations.MOST_RESULTS;
@@ -96,8 +101,9 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
         .byKey();
   }
 
-  /// Finds analyses for the keys that aren't in `found`. These results are stored in folders that
-  /// the user can't read, but the user may see them because the user can read the recording.
+  /// Finds analyses for the keys that aren't in `found`. The results of these analyses are stored
+  /// in folders that the user can't read. The user may still see them, because they can read the
+  /// recording.
   private static Map<String, Analysis> findThroughRecordingAccess(
       Millrace millrace, Folder folder, List<String> keys, Map<String, Analysis> found) {
     List<ObjectKey> others =
@@ -122,8 +128,11 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
         .findFirst();
   }
 
-  /// Returns the keys that get a row: the main file of each stored recording, plus analyses whose
-  /// recording isn't in this folder.
+  /// Returns the keys that get a row: the main file of each stored recording, and the key of each
+  /// analysis in this page's range. Files in result folders and the secondary files of an analysed
+  /// recording get no row.
+  ///
+  /// @param end the last key that was listed, or empty if the listing reached the end of the folder
   private static Page<String> rowKeys(
       Folder folder,
       String after,
@@ -148,8 +157,9 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
     return Page.first(keys.stream(), PAGE_RECORDINGS);
   }
 
-  /// Returns the newest analyses whose recording or result is in a folder, keyed by the key of
-  /// their row.
+  /// Returns the newest analyses whose recording or result is in a folder. Each is mapped from the
+  /// key of its row: the recording's key if the recording is in the folder, and otherwise the
+  /// result's path.
   static Map<String, Analysis> newestByKey(Millrace millrace, Folder folder) {
     Analyses analyses = new Analyses(millrace, VolunteerUse.NONE);
     Map<String, Analysis> byKey = new HashMap<>();
@@ -164,7 +174,8 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
               main.bucket().equals(folder.bucket())
                   && main.key().value().startsWith(folder.prefix());
           String key = (isInFolder ? main.key() : one.path()).value();
-          // Each recording gets a single row, even in a folder that contains only its results.
+          // Remove the row of an older analysis of the same recording. Each recording gets a single
+          // row, even in a folder that contains only its results.
           one.recording().map(it -> keyByRecording.put(it, key)).ifPresent(byKey::remove);
           byKey.put(key, one);
         });

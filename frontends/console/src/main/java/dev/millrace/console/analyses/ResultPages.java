@@ -125,8 +125,9 @@ public final class ResultPages {
             EcgStrips.of(millrace, folder, report, persons.get(index).assessment().orElseThrow())));
   }
 
-  /// Summarises a report, and asks the service whether it is outdated. The service can tell even if
-  /// the user can't read the script or the recording.
+  /// Summarises a report, and marks the summary as outdated if the analysis service finds that the
+  /// script or the recording has changed since. The service can tell even if the user can't read
+  /// those files.
   private static RecordingSummary summary(
       ConsoleRequest request, ResultFolder folder, Report report) {
     var result = new AnalysisOperations.OfResult(folder.bucket(), folder.path());

@@ -21,10 +21,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Handles one request of the console's dialog for restoring files from a backup. A dry run first
-/// works out what would change, which is shown as a [ChangePreview]. After the user confirms, a
-/// second dry run checks that the preview is still accurate, and then the real restore starts. By
-/// default, only missing files are restored.
+/// Handles one request of the console's dialog for restoring files from a backup. By default, only
+/// missing files are restored.
+///
+/// 1. A dry run works out what would change. The browser polls it until it has finished.
+/// 2. The result is shown as a [ChangePreview]. This step is skipped if there is nothing to warn
+///    about.
+/// 3. After the user confirms, a second dry run checks that the preview is still accurate.
+/// 4. The real restore starts.
+///
+/// Two hidden form fields carry the state between requests. `seen` is set once the user has been
+/// shown a finished preview, and `checking` is set while the second dry run is being polled.
 public final class BackupRestoreFlow {
   /// The dialog that previews a restore.
   ///
@@ -94,8 +101,9 @@ public final class BackupRestoreFlow {
     return folder.map(Folder::path);
   }
 
-  /// Handles the next request of a restore. It either polls the current dry run, or starts a new
-  /// one to check a confirmed preview or to show the effect of different choices.
+  /// Handles the next request of a restore. While a dry run is in progress, this polls it. Once the
+  /// user has submitted a preview, it starts a new dry run. If the user's choices are unchanged,
+  /// that run rechecks the preview. Otherwise, it shows the effect of the new choices.
   void proceed() {
     Form form = request.form();
     if (!form.checked("seen")) {
@@ -162,8 +170,9 @@ public final class BackupRestoreFlow {
             isRecheck && plan.isPresent()));
   }
 
-  /// Returns whether a restore can proceed without confirmation. Everything restored to another
-  /// folder is a copy, so a warning about a moved file doesn't count there.
+  /// Returns whether a restore can proceed without confirmation, which requires a plan without
+  /// warnings. One warning is ignored when restoring to another folder: that a moved file will be
+  /// restored as a copy. Everything restored there is a copy anyway.
   private static boolean needsNoConfirmation(GetFiles files, ChangePlan plan) {
     return plan.warnings().stream()
         .allMatch(
@@ -178,8 +187,9 @@ public final class BackupRestoreFlow {
     return task;
   }
 
-  /// Starts a dry run or the real restore. The preview already shows where replacing a file
-  /// destroys it, so replacing needs no second confirmation.
+  /// Starts a dry run or the real restore. If the user chose to replace files that differ, the
+  /// request needs no further confirmation, because the preview has already shown which files that
+  /// would destroy.
   ///
   /// @param cutoff the catalog's position before the preview, which identifies the files that have
   ///   changed since

@@ -29,8 +29,8 @@ record ClientTarget(String url, List<X509Certificate> chain) {
   }
 
   /// Whether a client that checks host names will accept the certificate. It may not, because a
-  /// self-signed certificate lacks any names and addresses that the node was given after its first
-  /// start.
+  /// self-signed certificate is created at the node's first start, and lacks any host names and
+  /// addresses that were added later.
   boolean certificateCoversHost() {
     if (chain.isEmpty()) {
       return true;

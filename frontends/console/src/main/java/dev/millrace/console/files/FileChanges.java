@@ -51,9 +51,13 @@ public final class FileChanges {
     MoveOrCopyFlow.addTo(routes);
   }
 
-  /// Deletes the next batch of a selection. Undo removes only the delete markers created between
-  /// the first and last marker of this deletion, so files that were deleted earlier stay deleted.
-  /// An unversioned bucket has no undo, so the user is asked to confirm first.
+  /// Deletes the next batch of a selection. An unversioned bucket has no undo, so the user is asked
+  /// to confirm first.
+  ///
+  /// Hidden form fields carry the state from one batch to the next. `done` counts the files deleted
+  /// so far, and `links` counts the share links that the first request suspended. `from` and `to`
+  /// are the times of this deletion's first and last delete markers. Undo removes only the markers
+  /// from that period, so files that were deleted earlier stay deleted.
   public static void delete(ConsoleRequest request) {
     Selection selection = Selection.of(request);
     Files files = request.files();
@@ -128,16 +132,18 @@ public final class FileChanges {
         .anyMatch(it -> it.name().equals(bucket) && it.settings().replaces());
   }
 
-  /// Describes what happened to share links, in sentences to append to one that lacks a full stop.
-  /// Returns an empty string if no link was affected.
+  /// Describes what happened to share links. Each sentence begins with a full stop, so the result
+  /// must be appended to a sentence that lacks one. Returns an empty string if no link was
+  /// affected.
   static String linkNote(ConsoleRequest request, long moved, long suspended) {
     return sentence(
             request, moved, "link", "now points to the new name", "now point to the new name")
         + sentence(request, suspended, "link", "is suspended", "are suspended");
   }
 
-  /// Returns a sentence about a number of items, to append to one that lacks a full stop. Returns
-  /// an empty string if the count is 0.
+  /// Returns a sentence about a number of items, such as ". 2 links are suspended". It begins with
+  /// a full stop, so it must be appended to a sentence that lacks one. Returns an empty string if
+  /// the count is 0.
   static String sentence(ConsoleRequest request, long count, String noun, String one, String many) {
     return count == 0
         ? ""

@@ -28,6 +28,13 @@ import java.util.stream.Stream;
 /// would change. The store completes a move on its own, and the browser only polls its progress. A
 /// large selection is split into several moves (*parts*, see `Renames`), which the browser starts
 /// one after another.
+///
+/// Form fields carry the state between requests:
+/// - `join`: the user agreed to merge a folder into an existing one.
+/// - `conflicts`: what to do if a new name is taken: replace, skip, or keep both files.
+/// - `numbered`: the user chose to keep both, so names that are taken get a number.
+/// - `rights`: whether permissions stay with the old path.
+/// - `part` and `move`: the index of the current part, and the id of its move while it is running.
 public final class MoveForm {
   /// The maximum number of entries in each of the dialog's lists.
   public static final int MAX_SHOWN = 100;
@@ -156,6 +163,8 @@ public final class MoveForm {
     return progress.map(it -> combineProgress(it, index, parts.partCount()));
   }
 
+  /// Plans all parts, and starts the first one if nothing needs confirmation or the user has
+  /// confirmed all of it. Otherwise, responds with the confirmation dialog and returns empty.
   private Optional<Progress> startOrAsk(
       String verb, List<List<Renamed>> parts, boolean offersReplace, boolean renumbers) {
     var all = new Plan(0, 0, false, 0, List.of(), List.of());

@@ -25,9 +25,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Asks for the destination of a move or copy, and copies a selection there. Each request copies a
-/// bounded part, and the browser resubmits the selection with the position of the next part. Copies
-/// share their source's chunks, so no file data is transferred.
+/// Asks for the destination of a move or copy, and copies a selection there. The move itself is
+/// handled by `MoveForm`. Each request copies a bounded part, and the browser resubmits the
+/// selection with the position of the next part. Copies share their source's chunks, so no file
+/// data is transferred.
 ///
 /// Before the first part, `ChangePreview` may ask the user to confirm the files that the copy will
 /// create (the arrivals).

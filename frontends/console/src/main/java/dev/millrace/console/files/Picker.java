@@ -97,7 +97,8 @@ public record Picker(boolean inputs, Optional<Folder> open, Listing listing, Lis
     return Url.of("/picker", "inputs", inputs ? "1" : "", "open", path);
   }
 
-  /// Returns the URL of the next page, if that page could contain something to pick.
+  /// Returns the URL of the next page, if that page could contain something to pick. A sorted
+  /// listing puts folders first, so a folder picker needs no further page once files appear.
   public Optional<String> moreUrl() {
     if (!inputs && listing.sorted() && !listing.files().isEmpty()) {
       return Optional.empty();

@@ -36,7 +36,8 @@ public record RecentFiles(List<Match> files, boolean complete) {
     newest.subList(Math.min(MAX_FILES, newest.size()), newest.size()).clear();
   }
 
-  /// Leaves out folders, and analysis results because a single analysis would fill the list.
+  /// Whether to show a match. Folders, which have no creation time, are left out. So are analysis
+  /// results, because a single analysis would fill the list.
   private static boolean isListed(Match match) {
     return match.createdMillis().isPresent()
         && !match.place().contains("/" + AnalysisResults.FOLDER);

@@ -24,6 +24,9 @@ import java.util.stream.Stream;
 /// delete marker on top of its versions. Restoring removes that marker, so the file keeps its
 /// versions and dates. If a folder is selected, only the files removed by its most recent deletion
 /// are restored.
+///
+/// An `Arrival` is a file that the restore will bring back. It has a `source` only if the file must
+/// be restored as a numbered copy, because a newer file has taken its name.
 final class TrashRestore {
   private final ConsoleRequest request;
   private final Form form;
@@ -126,7 +129,8 @@ final class TrashRestore {
   /// Returns where a deleted file will be restored, or empty if there is nothing to restore. If a
   /// newer file has taken the name, the deleted file comes back as a numbered copy.
   ///
-  /// @param newest the newest entry under the file's key
+  /// @param newest the newest entry under the file's key. If it isn't a delete marker, a newer file
+  ///   has taken the name
   private Optional<Arrival> arrival(Listed newest, Predicate<Listed> shouldRestore) {
     if (newest.deleteMarker()) {
       return Optional.of(newest)

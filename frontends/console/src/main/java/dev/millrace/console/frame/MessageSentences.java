@@ -27,7 +27,10 @@ public final class MessageSentences {
   private MessageSentences() {}
 
   /// Removes advice that needs a terminal from a failure message, and keeps any advice before it.
-  /// An option is kept if it is the subject of the failure, part of a file name, or quoted.
+  ///
+  /// The message is cut at the last clause boundary before a suggested command, or before an option
+  /// in its final `: ` part. An option is kept if it is the subject of the failure, part of a file
+  /// name, or quoted.
   public static String withoutTerminal(String message) {
     int adviceStart = message.lastIndexOf(": ");
     Matcher command = COMMAND.matcher(message);
@@ -44,12 +47,13 @@ public final class MessageSentences {
     return clauses.matches() ? withoutTerminal(clauses.group(1)) : message;
   }
 
-  /// Rewrites a message of the form `what: why: what to do` with at most one colon, and with the
-  /// form's labels in place of options. For example, `job: inputs: none given: add one` becomes
+  /// Rewrites a message of the form `what: why: what to do` as sentences, with the form's labels in
+  /// place of options. Only the colon after the subject (`what`) remains, and any extra parts
+  /// before the subject are dropped. For example, `job: inputs: none given: add one` becomes
   /// `Inputs: none given. Add one`.
   ///
-  /// @param atField whether it is shown at a field. The subject is then left out unless it quotes
-  ///   the user's input
+  /// @param atField whether the message is shown next to a form field. The subject is then left
+  ///   out, unless it quotes the user's input
   static String sentences(String message, boolean atField) {
     String labelled = OptionLabels.ofJob(message);
     List<String> parts = new ArrayList<>(parts(withoutTerminal(labelled)));

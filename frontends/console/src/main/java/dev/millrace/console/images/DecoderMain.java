@@ -35,10 +35,10 @@ import javax.imageio.stream.ImageInputStream;
 /// The main class of the sandboxed process that decodes users' images. It exits when its standard
 /// input closes or its parent exits.
 ///
-/// A request consists of the maximum side length (32 bits), the zero-based page (32), the number of
-/// later pages to count (32) and the file size (64). Whenever the decoder needs bytes from the
-/// file, it sends [#READ] with an offset (64) and a length (32). It finishes with [#PICTURE]
-/// followed by a [Picture], or with a single error byte.
+/// A request consists of three 32-bit numbers (the maximum side length, the zero-based page, and
+/// the number of later pages to count) and the 64-bit file size. Whenever the decoder needs bytes
+/// from the file, it sends [#READ] with a 64-bit offset and a 32-bit length. It finishes with
+/// [#PICTURE] followed by a [Picture], or with a single error byte.
 final class DecoderMain {
   static final byte UNREADABLE = 0;
   static final byte TOO_LARGE = 1;

@@ -95,6 +95,10 @@ final class DecoderProcess {
     }
   }
 
+  /// Sends a request, serves the decoder's reads of the file, and returns its reply. On any
+  /// failure, the process is killed. A failure to read from the store is rethrown if it happened
+  /// within the time limit. Every other failure, including a timeout or a crash of the decoder, is
+  /// reported as TOO_LARGE.
   private static Reply exchange(
       UnclaimedProcess busy, Request request, BiConsumer<ByteRange, OutputStream> rangeReader) {
     try {

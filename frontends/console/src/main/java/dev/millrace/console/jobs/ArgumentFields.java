@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 /// For example, `sort -rk2` selects the checkbox `option-reverse` and puts `2` into the field
 /// `option-key`. Arguments that have no field, such as the options that are accepted only for
 /// compatibility with a standard tool, are preserved.
+///
+/// A positional argument is also declared as an `Option`, with the use `WORD`. An option's
+/// `usual()` value is its default.
 public final class ArgumentFields {
   /// One option with its value, or one positional argument.
   ///
@@ -72,7 +75,8 @@ public final class ArgumentFields {
     return instruction;
   }
 
-  /// Whether the option is shown before the optional ones.
+  /// Whether the option is a main one, which the form shows before the optional ones. This is true
+  /// of a required option, and of a positional argument that has no default.
   public boolean isMain(Option option) {
     return option.use() == Option.Use.REQUIRED
         || (option.use() == Option.Use.WORD && option.usual().isEmpty());

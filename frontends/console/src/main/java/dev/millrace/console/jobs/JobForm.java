@@ -41,7 +41,7 @@ public final class JobForm {
       String name,
       String action,
       String optionsUrl) {
-    /// Whether the earlier job produced a separate result for each input file.
+    /// Whether the earlier job produced a separate result for each input file (`--each`).
     public boolean each() {
       return earlier.filter(it -> it.program().settings().each()).isPresent();
     }
@@ -182,6 +182,9 @@ public final class JobForm {
     }
   }
 
+  /// Decides whether the job may reuse an earlier result. A job with a `callGroup` runs function
+  /// calls for the Python package. It is always recomputed, and its result isn't offered to later
+  /// jobs (`APART`).
   private static JobRequest.Reuse reuse(Form form, Program program) {
     if (!program.settings().callGroup().isEmpty()) {
       return JobRequest.Reuse.APART;

@@ -16,10 +16,13 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The inputs of a job that is started from the form.
+/// The inputs of a job that is started from the form. An input in a system bucket is a copy of a
+/// local file that the command line uploaded for an earlier job.
 ///
 /// @param selection the files and folders as the user chose them
+/// @param files the input files that are listed individually
 /// @param labels the name under which each of `files` appears in the result
+/// @param folders the folders whose files the server adds to the inputs
 record JobInputs(
     List<Location> selection,
     List<ObjectRef> files,
@@ -56,11 +59,14 @@ record JobInputs(
     return new JobInputs(selection, files, labels, folders);
   }
 
-  /// Returns the inputs of a job that produces one result for each file. If a single folder is
-  /// selected, the results are named by their paths within that folder. If several items are
-  /// selected, they keep their names, as they would in a copy. For example, the folders `mouse-1`
-  /// and `mouse-2` give `mouse-1/weights.csv` and `mouse-2/weights.csv`. Selecting those two files
-  /// directly gives the same names.
+  /// Returns the inputs of a job that produces one result for each file. The inputs' labels
+  /// determine the names of the results.
+  ///
+  /// If a single folder is selected, each result is named by its file's path within that folder. If
+  /// several items are selected, each keeps its own name, as it would in a copy. For example,
+  /// selecting the folders `mouse-1` and `mouse-2` gives `mouse-1/weights.csv` and
+  /// `mouse-2/weights.csv`. Selecting those two files directly gives the same names, because a
+  /// folder is added to names that would otherwise be equal.
   private static JobInputs forResultPerFile(ConsoleRequest request, List<Location> selection) {
     if (selection.size() == 1 && selection.getFirst().isFolder()) {
       return new JobInputs(
@@ -98,7 +104,11 @@ record JobInputs(
         position, folder.bucket(), folder.path(), Location.SCHEME + folder.bucket() + "/");
   }
 
-  /// The current versions of an earlier job's inputs, in the same order.
+  /// Returns the current versions of an earlier job's inputs, in the same order.
+  ///
+  /// The earlier labels are kept, unless the new program differs from the earlier one in whether it
+  /// produces a result for each file, or an archive. Such programs use labels differently, so the
+  /// labels are then rebuilt from the files' paths.
   static JobInputs sameAs(ConsoleRequest request, Explanation earlier, Program program) {
     List<ObjectRef> files =
         earlier.inputs().stream()
@@ -123,9 +133,13 @@ record JobInputs(
         selection, files, paths.stream().map(it -> it.substring(common)).toList(), List.of());
   }
 
-  /// Returns the folder that was selected as a job's input. If the job produced one result for each
-  /// file, this is the folder that the input labels are relative to, even if all the files that it
-  /// processed were in one subfolder.
+  /// Returns the folder that was selected as a job's input. This is normally the deepest folder
+  /// that contains all its inputs.
+  ///
+  /// If the job produced one result for each file, its labels are relative to the selected folder,
+  /// so that folder is found by removing the first input's label from its path. For example, the
+  /// path `lab/runs/a/1.csv` with the label `a/1.csv` gives `lab/runs/`, even if all inputs are in
+  /// `a/`.
   static Optional<String> folderOf(Explanation job) {
     if (job.inputs().isEmpty()
         || job.inputFolder().isEmpty()

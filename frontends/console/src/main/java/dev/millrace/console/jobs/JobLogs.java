@@ -41,9 +41,9 @@ public final class JobLogs {
 
   /// What one attempt wrote to standard error.
   ///
-  /// @param file absent while the attempt is running
-  /// @param content absent if the browser already shows it. A stored log is read only once, because
-  ///   each read counts as a download in the audit log
+  /// @param file the stored log, or empty while the attempt is running
+  /// @param content the log's text, or empty if the browser already shows it. A stored log is read
+  ///   only once, because each read counts as a download in the audit log
   public record Log(LogName name, Optional<ObjectRef> file, Optional<TaskLog> content) {}
 
   /// One page of a job's logs, starting with those of the running tasks.
@@ -99,9 +99,10 @@ public final class JobLogs {
   /// Reads the page of logs that the URL's query selects. The parameter `task` selects a single
   /// task, and `shown` lists the stored logs that the browser already has.
   ///
-  /// The store lists keys as text, with task `10` before task `2`, so each batch of listed keys is
-  /// sorted by task number before it is divided into pages. The parameter `after` is the key after
-  /// which the batch starts, and `from` is the position within the sorted batch.
+  /// Paging has two levels. The store lists log keys in batches, and the parameter `after` is the
+  /// key after which the batch starts. The store sorts keys as text, with task `10` before task
+  /// `2`, so each batch is sorted again by task number. The parameter `from` is the position in
+  /// that sorted batch at which the page starts.
   ///
   /// @param running the running tasks. Fetch them before calling this method, so that the log of a
   ///   task that finishes in between isn't missed

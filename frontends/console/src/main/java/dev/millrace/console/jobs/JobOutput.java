@@ -27,8 +27,9 @@ public final class JobOutput {
 
   private JobOutput() {}
 
-  /// Returns the overwrite policy for a new job's output. With “Replace”, the job may replace only
-  /// the files that the user has seen in a preview.
+  /// Returns the overwrite policy for a new job's output, after asking the user for any necessary
+  /// confirmation. If “Replace” is checked, a preview lists the existing files, and the job may
+  /// replace only files that haven't changed since that preview. Otherwise it may replace nothing.
   ///
   /// @return empty if this method has responded with the preview dialog, in which case the caller
   ///   must not start the job
@@ -77,8 +78,9 @@ public final class JobOutput {
     try {
       return JobPages.url(request.jobs().submit(job.apply(policy)).job().id());
     } catch (MillraceException e) {
-      // Retry without a policy, because a balancer of release 0.6 rejects a request that has one as
-      // invalid. A request that really is invalid fails again in the same way.
+      // Retry with `Overwrite.ALWAYS`, which needs no enforcement, because a balancer of release
+      // 0.6 rejects any other policy as invalid. A request that really is invalid fails again in
+      // the same way.
       if (e.code() != ErrorCode.UNSUPPORTED && e.code() != ErrorCode.INVALID_ARGUMENT) {
         throw e;
       }
@@ -132,6 +134,9 @@ public final class JobOutput {
         it -> requireValidOutput(request, makesFiles ? it.asFolder() : it, inputs, makesFiles));
   }
 
+  /// Returns the output location that consists of the picked folder and the `name` field. If the
+  /// field still shows the earlier job's result name, that exact name is used, because the form may
+  /// have altered it for display. An empty field gives a default name based on the input.
   private static Location picked(
       ConsoleRequest request,
       Program program,

@@ -40,6 +40,9 @@ public final class PieceChart {
   private final JobHistory history;
   private final long beginMillis;
   private final long presentMillis;
+
+  /// The length of time that the chart's full width represents: the elapsed time, plus as much of
+  /// the estimated time left as fits.
   private final long spanMillis;
 
   public PieceChart(JobSummary summary, JobHistory history, long nowMillis) {

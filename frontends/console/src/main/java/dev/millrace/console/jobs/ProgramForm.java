@@ -22,7 +22,9 @@ import java.util.stream.Stream;
 /// program. An instance is used for one request.
 ///
 /// The form always edits existing [JobSettings], which for a new job are the defaults. Only the
-/// fields that the user changed are applied to them, so an option without a field is never lost.
+/// fields that the user changed are applied to them, so an option without a field is never lost. If
+/// the user selects a different program, the form starts from that program's defaults, and keeps
+/// only the options that apply to every program.
 public final class ProgramForm {
   private final ConsoleRequest request;
   private final JobSettings original;
@@ -67,8 +69,10 @@ public final class ProgramForm {
         .forEach(it -> fields.put(it.field(), it.text(options.limits())));
   }
 
-  /// Looks up an instruction. A stored job or rule gets a placeholder if its plug-in was removed,
-  /// so that its form still opens.
+  /// Looks up an instruction.
+  ///
+  /// @param stored whether the name comes from an existing job or rule. If so, a placeholder is
+  ///   returned when the plug-in has been removed, so that the form still opens
   private static InstructionInfo instruction(ConsoleRequest request, String name, boolean stored) {
     return stored
         ? Failures.emptyOn(ErrorCode.NO_SUCH_PROGRAM, () -> request.jobs().instruction(name))
@@ -161,6 +165,7 @@ public final class ProgramForm {
     return new JobSettings(program.with(settings), options(form));
   }
 
+  /// Checks that an additional file or folder for the program (`--with`) exists.
   private void requireFiles(WithFiles files) {
     String path = files.bucket() + "/" + files.path();
     String prefix = files.path();

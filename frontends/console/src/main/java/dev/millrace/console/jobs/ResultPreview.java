@@ -51,8 +51,9 @@ public final class ResultPreview {
   private final List<ChangePreview.Section> affectedFileLists = new ArrayList<>();
   private String note = "";
 
-  /// Call this before listing the affected files, because it records the cutoff: the catalog
-  /// position after which a file counts as changed since the preview.
+  /// Create the preview before listing the affected files. The constructor records the *cutoff*,
+  /// which is the catalog's current position. A file that is written after the cutoff counts as
+  /// changed since the preview.
   public ResultPreview(ConsoleRequest request) {
     this.request = request;
     this.preview = new ChangePreview(request);
@@ -112,8 +113,8 @@ public final class ResultPreview {
     return true;
   }
 
-  /// Replaces sources with their parent folders until they fit into one request. This can add
-  /// warnings, but never hides one.
+  /// Replaces sources with their parent folders until they fit into one request. If even the
+  /// buckets are too many, returns no sources. This can cause extra warnings, but never hides one.
   private static List<KeyScope> coarsenToFit(List<KeyScope> sources) {
     List<KeyScope> distinct = sources.stream().distinct().toList();
     if (distinct.size() <= PreviewOperations.MAX_FILES) {

@@ -35,14 +35,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The console page that creates or edits a rule, which runs a program or an analysis automatically
-/// on the files in a folder. The form is filled in from a folder, an earlier job or an existing
-/// rule, and shares its program fields with the job form. For an analysis, a template describes how
-/// to read the recordings. An instance is used for one request.
+/// on the files in a folder. An instance is used for one request.
+///
+/// The form is filled in from a folder, an earlier job or an existing rule. A rule has either a
+/// `job`, which is the JSON of its program and options, or a `template`, which describes how an
+/// analysis reads the recordings. The program's fields are shared with the job form (see
+/// `ProgramForm`).
 public final class RuleForm {
   /// The value that selects an analysis in the list of programs. No built-in or plug-in program can
   /// have this name.
   public static final String ANALYSE = "--analyse";
 
+  /// The longest quiet period, which is how long a file must be unchanged before the rule processes
+  /// it.
   private static final Duration MAX_QUIET = Duration.ofDays(7);
 
   private final ConsoleRequest request;
@@ -52,8 +57,15 @@ public final class RuleForm {
 
   private final Optional<Explanation> job;
   private final Optional<Location> input;
+
+  /// The program and options that the form starts with, taken from the edited rule or the earlier
+  /// job. Empty for an analysis, and when the form starts from a folder.
   private final Optional<JobSettings> base;
+
+  /// The analysis template of the edited rule or the earlier job, as JSON or as the name of a
+  /// built-in template.
   private final Optional<String> template;
+
   private final RuleOptions options;
   private final List<NamedTemplate> templates;
   private final FieldValues fields = new FieldValues();
@@ -155,8 +167,8 @@ public final class RuleForm {
         : Optional.empty();
   }
 
-  /// Returns the name of the template with these settings, or an empty string if it has since been
-  /// changed or removed.
+  /// Returns the name of the saved template that matches `stored`, which is either a template's
+  /// name or its JSON. Returns an empty string if that template has since been changed or removed.
   private String nameOf(String stored) {
     return templates.stream()
         .filter(it ->
@@ -177,6 +189,7 @@ public final class RuleForm {
                 .map(it -> new Folder(it.outputBucket(), it.outputKey().value())));
   }
 
+  /// Returns the rule that is being edited, or empty when a new rule is being created.
   public Optional<RuleDefinition> present() {
     return editedRule;
   }
@@ -278,8 +291,8 @@ public final class RuleForm {
     }
   }
 
-  /// Asks the user to confirm if the rule's results would be exposed, locked or expired in its
-  /// output folder.
+  /// Asks the user to confirm if the rule's results would be readable by more users than its
+  /// inputs, or would be locked or expire in the output folder.
   ///
   /// @return true if a dialog was sent, in which case the caller must change nothing
   static boolean respondIfUnconfirmed(ConsoleRequest request, RuleDefinition rule, String button) {

@@ -36,9 +36,9 @@ public record JobList(
     long listedNanos) {
   public static final int MAX_JOBS = 100;
 
-  /// The maximum time between full listings. While the counts stay the same, only unfinished jobs
-  /// are refreshed. However, changes can cancel out in the counts, so a full listing is still
-  /// needed periodically.
+  /// The maximum time between full listings. As long as the number of jobs in each state stays the
+  /// same, only the unfinished jobs are refreshed. Two changes can cancel each other out in those
+  /// numbers, so a full listing is still needed periodically.
   private static final Duration MAX_LISTING_AGE = Duration.ofSeconds(20);
 
   static JobList read(Millrace millrace, Clock clock, Optional<JobList> previous) {
@@ -111,7 +111,8 @@ public record JobList(
   }
 
   /// Adds the number of running tasks to a job's progress. On a standalone node, only the job's
-  /// history has that number.
+  /// history has that number. Requesting a page beyond the end of the history returns its totals
+  /// without any attempts.
   private static JobProgress withRunningTaskCounts(Jobs source, JobProgress progress) {
     var work = source.pieces(progress.job().id(), Integer.MAX_VALUE).nodes();
     return progress.with(new JobSpread(work, 0, Optional.empty(), Optional.empty()));

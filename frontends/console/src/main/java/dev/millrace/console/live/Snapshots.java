@@ -94,9 +94,13 @@ final class Snapshots<V> {
       Thread.ofVirtual().name("console-snapshot").start(task);
     }
 
-    /// The last value that was read, without waiting.
+    /// Returns the last value that was read, without waiting.
+    ///
+    /// Another thread read the value, so it may be newer than what the calling request has seen of
+    /// the catalog. `ReadScope.expire` makes the request's next query check again that its replica
+    /// is up to date.
     synchronized Optional<V> latest() {
-      ReadScope.expire(); // The value may be newer than the caller's read barrier.
+      ReadScope.expire(); // The value may reflect newer writes, so later queries must catch up.
       return reading != null && reading.state() == Future.State.SUCCESS
           ? Optional.of(reading.resultNow())
           : previousValue;
@@ -124,7 +128,7 @@ final class Snapshots<V> {
       } catch (InterruptedException e) {
         throw Waits.interrupted("status: the node is shutting down: try again", e);
       } finally {
-        ReadScope.expire(); // The value may be newer than the caller's read barrier.
+        ReadScope.expire(); // The value may reflect newer writes, so later queries must catch up.
       }
     }
 

@@ -12,6 +12,10 @@ import java.util.Optional;
 /// The headline of the console's Overview page, which says whether the files are safe. It calls
 /// them safe only if they would survive the loss of a machine.
 ///
+/// The advice depends on the viewer. Only an administrator's `StoreState` includes the machines and
+/// the ledger (the counts of files that lack copies), so their absence means that the viewer is an
+/// ordinary user.
+///
 /// @param tone the style of the headline: `ok`, `plain`, `warn` or `bad`
 /// @param rest the second half of the sentence, which is shown with less emphasis
 /// @param detail an explanation that accompanies the headline
@@ -91,8 +95,8 @@ public record DataSafetyStatus(String tone, String sentence, String rest, String
     return whenNoCopiesMissing(state, cluster.healthy());
   }
 
-  /// Returns the verdict for the case in which every file has all the copies that its bucket
-  /// requires.
+  /// Returns the headline for a store in which every file has all the copies that its bucket
+  /// requires. A store with fewer than two failure domains is described as being on one machine.
   private static DataSafetyStatus whenNoCopiesMissing(StoreState state, boolean healthy) {
     if (state.health().domains() < 2) {
       return new DataSafetyStatus(

@@ -26,8 +26,9 @@ public record FileExpiry(Link link, long millis, long keepMillis, boolean byLife
   private static final Comparator<RetentionOperations.Why> EARLIEST =
       Comparator.comparingLong(retention -> retention.keptUntilMillis().orElse(Long.MAX_VALUE));
 
-  /// A file that expires less than this long before its link causes no warning. Otherwise a link
-  /// and a job result that both last seven days would cause one, because they expire moments apart.
+  /// There is no warning if a file expires less than this long before its link. Without this
+  /// tolerance, a link and a job result that both last seven days would cause a warning, although
+  /// they expire only moments apart.
   private static final Duration TOLERANCE = Duration.ofHours(1);
 
   /// The maximum number of files that are checked in a link with several files.

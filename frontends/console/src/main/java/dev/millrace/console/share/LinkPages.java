@@ -72,6 +72,8 @@ public final class LinkPages {
         link.items().size() == 1 ? PATH : PATH + "/" + link.id() + "/files");
   }
 
+  /// Saves a link's settings. A limit of 0 removes the download limit, and an empty password
+  /// removes the password.
   private static void change(ConsoleRequest request) {
     Form form = request.form();
     request.call(

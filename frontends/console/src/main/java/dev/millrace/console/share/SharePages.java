@@ -94,8 +94,9 @@ public final class SharePages {
     }
   }
 
-  /// Responds with the link's web page, a ZIP of a folder, or a file's contents. If the query has
-  /// `plan`, responds instead with a JSON [LinkPlan] that tells a client how to download the file.
+  /// Responds with the link's web page, a ZIP of a folder, or a file's contents. A link that has an
+  /// `inbox` is an upload link, and its page is an upload form. If the query has `plan`, responds
+  /// instead with a JSON [LinkPlan] that tells a client how to download the file.
   private void get() {
     OpenLink link = open(basicPassword());
     String path = request.query().text("path");

@@ -34,8 +34,9 @@ public final class Signatures {
   static final String CONTENT_SHA256 = "x-amz-content-sha256";
   static final String UNSIGNED_PAYLOAD = "UNSIGNED-PAYLOAD";
 
-  /// The hash of an empty body. When uploading a file, curl before 8.0 signs this hash and sends no
-  /// hash header. The body then counts as unsigned.
+  /// The hash of an empty body, which is assumed when a request has no hash header. When curl
+  /// before 8.0 uploads a file, it signs this hash and sends no such header. The body then counts
+  /// as unsigned.
   private static final String EMPTY_BODY_HASH = SigningKey.sha256("");
 
   private static final Duration MAX_SKEW = Duration.ofMinutes(15);

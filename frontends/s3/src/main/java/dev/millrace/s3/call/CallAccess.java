@@ -44,8 +44,8 @@ public final class CallAccess {
     return access.owns(call.caller(), call.bucket());
   }
 
-  /// Returns the access rules of the request's bucket. Any permitted action may read them, because
-  /// many responses name the bucket's owner.
+  /// Returns the access rules of the request's bucket. It fails unless the request's action has
+  /// been permitted. Any action is enough, because many responses name the bucket's owner.
   public BucketAccess rules() {
     var _ = call.permittedAction();
     return access.access(call.bucket());

@@ -57,8 +57,8 @@ public final class Buckets {
   }
 
   /// Creates a bucket. As in AWS's `us-east-1` region, creating a bucket that the caller already
-  /// owns succeeds and changes nothing. In that case, the request fails if it asks for object lock,
-  /// tags or grants.
+  /// owns succeeds and changes nothing. Such a repeated request fails, however, if it asks for
+  /// object lock or tags, or if the requested or the existing ACL grants access to others.
   public static void create(S3Call call) {
     if (call.bucket().value().matches("(\\d+\\.){3}\\d+")) {
       throw S3Error.INVALID_BUCKET_NAME.exception("The name of a bucket can't be an IP address");

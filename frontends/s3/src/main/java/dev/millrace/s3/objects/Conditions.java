@@ -18,7 +18,7 @@ final class Conditions {
   private Conditions() {}
 
   /// Reads a write's condition. A condition with an ETag reveals what is stored, so the caller
-  /// needs read permission too.
+  /// needs read permission too. Only `If-None-Match: *` is exempt.
   static ObjectCondition ofWrite(S3Call call) {
     if (call.header("if-match").isPresent()
         || !call.header("if-none-match").orElse(ObjectCondition.ANY).equals(ObjectCondition.ANY)) {

@@ -79,9 +79,9 @@ public final class Multiparts {
         .orElseThrow(S3Error.NO_SUCH_UPLOAD::exception);
   }
 
-  /// Runs `work` on the upload that a request names. The upload can be completed or aborted at any
-  /// time. If it no longer exists, `resultIfEnded` may supply the result; otherwise the request
-  /// fails with `NoSuchUpload`.
+  /// Runs `work` on the upload that a request names. Another request may complete or abort the
+  /// upload at any time. If the upload no longer exists, `resultIfEnded` may supply the result.
+  /// Otherwise, the request fails with `NoSuchUpload`.
   private static <T> T withUpload(
       S3Call call, Function<MultipartUpload, T> work, Supplier<Optional<T>> resultIfEnded) {
     try {
@@ -187,7 +187,8 @@ public final class Multiparts {
     call.respond(xml.add("ChecksumType", stored.details().checksum().map(Checksums::type)));
   }
 
-  /// Checks the customer-provided key. As in AWS, a completion without checksums may omit it.
+  /// Checks the customer-provided key (SSE-C) of a `CompleteMultipartUpload` request. As in AWS,
+  /// the request may omit the key if the upload has no checksums.
   private static void requireKey(S3Call call, Encryption encryption, boolean checksums) {
     if (checksums || call.header(Encryptions.CUSTOMER + "key").isPresent()) {
       var _ = Encryptions.requireMatchingCustomerKey(call, Encryptions.CUSTOMER, encryption);
@@ -293,6 +294,9 @@ public final class Multiparts {
                             new Checksum(it.name().substring("Checksum".length()), it.text()))));
   }
 
+  /// Computes the whole object's checksum from those of its parts, and fails if the request's
+  /// checksum headers don't match it. The algorithm is the one chosen when the upload was created,
+  /// or else the one in the request. Returns empty if there is neither.
   private static Optional<Checksum> checksum(
       S3Call call, MultipartUpload upload, List<MultipartUpload.Part> parts) {
     List<ChecksumAlgorithm> sent =

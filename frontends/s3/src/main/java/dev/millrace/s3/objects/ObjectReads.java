@@ -46,17 +46,17 @@ public final class ObjectReads {
     Optional<Bytes> key =
         Encryptions.requireMatchingCustomerKey(
             call, Encryptions.CUSTOMER, info.details().encryption());
-    // Read the lifecycle rules before contacting any storage node. This read can then share the
-    // request's read barrier (the check that this gateway's view of the catalog is current) instead
-    // of needing another.
+    // Read the lifecycle rules before contacting any storage node. The request has just confirmed
+    // that its view of the catalog is current (a read barrier), and this read can reuse that
+    // confirmation instead of waiting for another.
     List<LifecycleRule> lifecycle =
         call.parameter("versionId").isEmpty()
             ? call.millrace().bucketRules().recentLifecycle(info.bucket())
             : List.of();
     // Refuse a lost version before sending anything, because a download that fails midway may
-    // already have overwritten the client's good copy. The check is skipped for an object that fits
-    // into one frame, which is verified as a whole before it is sent, and for a range, which may
-    // still be intact.
+    // already have overwritten the client's good copy. Two kinds of GET skip this check. An object
+    // that fits into one frame (the unit in which stored data is read) is verified as a whole
+    // before it is sent anyway. A requested range may still be intact.
     boolean longDownload = info.sizeBytes() > Limits.FRAME_BYTES && call.header("range").isEmpty();
     if (longDownload || call.request().method().equals("HEAD")) {
       refuseLost(call, info);

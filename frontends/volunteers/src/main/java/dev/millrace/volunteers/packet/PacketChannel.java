@@ -14,8 +14,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /// One end of a connection between a volunteer and a gateway. It delivers each packet once and in
-/// order, using go-back-N with cumulative acknowledgements. Whatever the peer does, its memory is
-/// limited to [#WINDOW] packets, a backlog and [#MAX_UNWRITTEN_CHARS]. Thread-safe.
+/// order, using the go-back-N protocol: an acknowledgement covers all packets up to its number, and
+/// after a timeout all unacknowledged packets are sent again. Thread-safe.
+///
+/// Its memory use is bounded whatever the peer does. It holds at most [#WINDOW] unacknowledged
+/// packets, `MAX_BACKLOG` packets that wait to be sent, and [#MAX_UNWRITTEN_CHARS] of text that the
+/// socket hasn't accepted.
 public final class PacketChannel implements TextSocket.Listener {
   /// The maximum number of packets that are sent but not yet acknowledged.
   static final int WINDOW = 8;

@@ -20,9 +20,11 @@ record Capacity(int slots, int places) {
 
   private static final int PLACES_PER_SLOT = 3;
 
-  /// Computes the capacity. There is one slot for each permitted core, but no more than leaves
-  /// memory for one waiting task, and at least one. The remaining memory decides the number of
-  /// places, up to three for each slot.
+  /// Computes the capacity from the number of tasks that fit into the memory limit.
+  ///
+  /// There is normally one slot for each permitted core. If memory is short, the number of slots is
+  /// reduced so that one waiting task still fits, but never below one. There are as many places as
+  /// tasks fit into memory, up to three for each slot.
   ///
   /// @throws MillraceException INVALID_ARGUMENT when not even one task fits
   static Capacity of(VolunteerLimits limits, Slots process) {

@@ -67,14 +67,21 @@ public final class Volunteer {
   private final Consumer<String> statusListener;
   private final Clock clock;
   private final Capacity capacity;
+
+  /// One permit for each task that this PC may hold, whether it is computing or waiting. If all
+  /// permits are available, there are no tasks.
   private final Semaphore places;
+
   private final PausePolicy pausePolicy;
   private final CountDownLatch stopped = new CountDownLatch(1);
 
   /// The known gateways, with the next one to try at the front.
   private final Deque<ClientSocket.Address> gateways = new ArrayDeque<>();
 
+  /// Whether any gateway has accepted this volunteer since it started. After that, a
+  /// `CONFIGURATION` error is retried instead of being fatal.
   private boolean welcomed;
+
   private long lowMemoryTicks;
   private long retryMillis = FIRST_RETRY_MILLIS;
   private long lastWorkedNanos;
@@ -214,9 +221,9 @@ public final class Volunteer {
     }
   }
 
-  /// Adds the cluster's other gateways to the list. A gateway without HTTPS is added only if the
-  /// configured gateway doesn't use HTTPS either, because every gateway receives the token. Plain
-  /// HTTP is accepted only for addresses on this machine.
+  /// Adds the cluster's other gateways to the list. Every gateway receives the token, so a gateway
+  /// without HTTPS is added only if the configured gateway doesn't use HTTPS either. Even then, a
+  /// gateway accepts plain HTTP only from its own machine.
   private void addGateways(List<GatewayAddress> advertised) {
     if (advertised.isEmpty()) {
       return;

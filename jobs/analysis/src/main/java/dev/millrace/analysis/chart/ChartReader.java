@@ -44,6 +44,8 @@ public final class ChartReader {
   private record Entry(long micros, float min, float max, boolean gap) {}
 
   private final Source source;
+
+  /// The levels from finest to coarsest. The first level holds the samples, and has a width of 0.
   private final List<Level> levels;
 
   /// Reads the directory of the file.
@@ -106,6 +108,9 @@ public final class ChartReader {
     return links;
   }
 
+  /// Builds the view of a range that is given in microseconds. It starts with the coarsest level
+  /// whose entries are no wider than a column, and moves to coarser levels until the range fits in
+  /// a few blocks.
   private ChartView viewOf(long from, long to, int columns) {
     long minColumnMicros = Math.max(1, Math.ceilDiv(to - from, columns - OUTER_COLUMNS));
     int index = 0;
@@ -140,7 +145,8 @@ public final class ChartReader {
     throw damaged();
   }
 
-  /// The links from the last one that begins before `start` to the first one at or after `end`.
+  /// Returns the links needed for a time range: from the last link that begins before `start`,
+  /// through the first link that begins at or after `end`.
   private static List<Link> covering(List<Link> links, long start, long end) {
     int first = 0;
     while (first + 1 < links.size() && links.get(first + 1).firstMicros() < start) {
@@ -161,7 +167,8 @@ public final class ChartReader {
             .toList());
   }
 
-  /// The entries from `start` until before `end`, and one on each side.
+  /// Decodes the entries from `start` (inclusive) to `end` (exclusive), plus the nearest entry on
+  /// each side of that range.
   private List<Entry> entries(List<Link> blocks, Level level, long start, long end) {
     if (level.packed && !blocks.isEmpty()) {
       return unpack(blocks, start, end);

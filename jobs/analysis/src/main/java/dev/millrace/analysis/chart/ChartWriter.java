@@ -57,7 +57,10 @@ public final class ChartWriter {
   private double[] times = new double[PROBE_SAMPLES];
   private double[] values = new double[PROBE_SAMPLES];
   private int buffered;
+
+  /// The level that holds the samples themselves, or null until the first flush.
   private @Nullable Level samples;
+
   private boolean packed;
   private double firstSeconds;
   private double lastSeconds = Double.NEGATIVE_INFINITY;
@@ -154,8 +157,9 @@ public final class ChartWriter {
     DataOutputStream directory = new DataOutputStream(bytes);
     directory.writeInt(levels.size() + (packed ? 1 : 0));
     if (packed) {
-      // Releases up to 0.5.0 can't read packed samples. These two entries direct them to the finest
-      // aggregated level instead.
+      // Releases up to 0.5.0 can't read packed samples. For those releases, write two placeholder
+      // levels: an empty one, and one that points to the finest aggregated level. The packed level
+      // goes last, where they don't read it.
       writeLevel(directory, 0, List.of());
       writeLevel(directory, 1, levels.get(1).pages);
       levels.add(levels.removeFirst());
@@ -186,6 +190,8 @@ public final class ChartWriter {
     return Math.clamp(Math.round(seconds * 1e6), -MAX_MICROS, MAX_MICROS);
   }
 
+  /// Creates the level that holds the samples. The samples buffered so far decide whether the
+  /// series is packed, and how wide the finest aggregated level is.
   private Level firstLevel() {
     firstSeconds = times[0];
     int runs = 0;

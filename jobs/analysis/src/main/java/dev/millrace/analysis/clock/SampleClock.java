@@ -6,18 +6,19 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /// The sampling rate of an evenly sampled table, estimated from its timestamps. The timestamps may
-/// be rounded, so that several samples share one, or may record when each row arrived.
+/// be rounded, so that several samples share one, or may record when each row arrived. A *step* is
+/// the interval between two consecutive distinct timestamps.
 ///
-/// For example, a 250 Hz signal is exported with times rounded to 10 ms, so the timestamps have two
-/// and three rows alternately. Counting timestamps would give 100 Hz. But rows with the same
+/// For example, a 250 Hz signal is exported with times rounded to 10 ms, so each timestamp is
+/// shared by two or three rows. Counting timestamps would give 100 Hz. But rows with the same
 /// timestamp have different values, so each row counts as a sample: `perSecond` is 250, and
 /// `stepMicros` is 10,000. A single step of 50 ms is a gap, and is left out of the estimate.
 ///
 /// @param perSecond the sampling rate, or 0 if the table has fewer than two distinct timestamps
-/// @param stepMicros the median interval between consecutive distinct timestamps
+/// @param stepMicros the median step
 /// @param shared the fraction of timestamps that are shared by rows with different values
 /// @param jitterMicros 0 for a steady clock. If rows were timestamped on arrival, this is the
-///   longest interval that does not count as a gap
+///   longest step that does not count as a gap
 public record SampleClock(double perSecond, long stepMicros, double shared, long jitterMicros) {
   public static final SampleClock NONE = new SampleClock(0, 0, 0, 0);
 
@@ -50,10 +51,13 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
   /// than a quarter of them go back in time.
   ///
   /// Normally, the rate is the mean over the regular steps, which are those shorter than 1.9 times
-  /// the median. Longer steps are gaps. But if the rows come in bursts, or drift from that rate by
-  /// more than `MAX_DRIFT` samples, they are taken to have been timestamped on arrival. A step then
-  /// counts as a mere delay if it is at most three times as long as the fifth longest step under
-  /// two seconds.
+  /// the median step. Longer steps are gaps.
+  ///
+  /// If the rows come in bursts, or drift from that rate by more than `MAX_DRIFT` samples, they are
+  /// assumed to have been timestamped on arrival. A long step may then be a delivery delay instead
+  /// of a gap. To tell the two apart, this method takes the steps under two seconds, and picks the
+  /// fifth longest. Three times that length becomes `jitterMicros`, and all steps up to that limit
+  /// count toward the rate.
   public static SampleClock of(List<Sample> rowsInFileOrder) {
     long backwardSteps =
         IntStream.range(1, rowsInFileOrder.size())
@@ -85,8 +89,8 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
         differing * ROUNDED_IF_ONE_IN > stamps.size()
             || (series.size() >= PACKET_ROWS * stamps.size() && median < LONGEST_DELAY_MICROS);
     double shared = differing < 3 ? 0 : (double) differing / stamps.size();
-    // With rounded timestamps, the recording may have started partway through the first one, so
-    // skip it.
+    // With rounded timestamps, the first timestamp may have only some of its samples, because the
+    // recording started partway through its interval. Skip that timestamp.
     List<Step> all =
         IntStream.range(rounded && steps.length > 1 ? 1 : 0, stamps.size() - 1)
             .mapToObj(i ->
@@ -198,13 +202,14 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
     return (double) micros * perSecond / 1e6;
   }
 
-  /// Whether samples are missing between two timestamps that are `micros` apart. A gap is longer
-  /// than the jitter, and more than 1.5 times both the last regular step and the sampling interval.
+  /// Whether samples are missing between two timestamps that are `micros` apart. A step is a gap if
+  /// it is longer than the jitter, longer than 1.5 times the last regular step, and longer than 1.5
+  /// sampling intervals.
   ///
   /// There is one exception. An export with a fixed number of significant digits rounds more
   /// coarsely as the time grows: with four digits, the step changes from 1 ms to 10 ms at 10
-  /// seconds. A longer step is therefore not a gap if it is a power of ten, and there are rows for
-  /// about half of its samples or more.
+  /// seconds. A longer step is therefore not a gap if its length is a power of ten, and the earlier
+  /// timestamp has rows for at least about half of the samples expected in that step.
   ///
   /// @param lastRegularStepMicros the last step that was not a gap
   /// @param rows the number of rows with the earlier timestamp

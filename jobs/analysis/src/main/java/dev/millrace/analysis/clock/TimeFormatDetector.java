@@ -86,8 +86,9 @@ public final class TimeFormatDetector {
     this.file = file;
   }
 
-  /// Whether all fractions after a colon have the same length of one or two digits. Such fractions
-  /// are tenths or hundredths of a second, and any others are milliseconds.
+  /// Whether the fraction in a time such as `0:00:01:50` is a decimal fraction, meaning tenths or
+  /// hundredths of a second. This is assumed if the fractions all have one digit, or all have two.
+  /// Otherwise they count milliseconds.
   public boolean hasDecimalsAfterColon() {
     return fractionDigits.size() == 1 && !fractionDigits.contains(3);
   }
@@ -136,7 +137,8 @@ public final class TimeFormatDetector {
   }
 
   /// Whether a format that the user stated is applicable to these times. A date order does not
-  /// apply to a file without dates, and a unit does not apply to a file without numeric times.
+  /// apply to a file without dates, and a unit does not apply to a file without numeric times. A
+  /// format is a unit if its `unitMicros()` is positive.
   public boolean appliesToTimes(String format) {
     if (format.matches("(?:day|month|year)-first")) {
       return hasDates();
@@ -219,8 +221,11 @@ public final class TimeFormatDetector {
                 TimeFormat.MINUTES_AND_SECONDS.word(), "minutes and seconds")));
   }
 
-  /// Returns the pattern of a date that is written as a single number. If it includes minutes, no
-  /// question is needed: as a Unix time, it would be before 1977 or after 2500.
+  /// Returns the pattern of a date that is written as a single number, such as `202703140800`. If
+  /// the number is long enough to include minutes, it must be a date, because as a Unix time it
+  /// would be before 1977 or after 2500. If it is shorter, the user is asked.
+  ///
+  /// @param asNumber the format to offer in case the number is not a date
   private String compactDate(TimeFormat asNumber) {
     String pattern = COMPACT_PATTERN.substring(0, compactDates.first().length());
     if (pattern.contains("mm")) {

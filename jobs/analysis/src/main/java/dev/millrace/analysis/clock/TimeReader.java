@@ -50,7 +50,11 @@ public final class TimeReader {
   private final TimeFormat format;
   private final RowClock clock;
   private final Optional<ZoneId> zone;
+
+  /// The time from which elapsed times count, or `NONE` if the table has no stated start or its
+  /// times are not elapsed times.
   private final long originMicros;
+
   private final Map<Object, SeriesState> states = new HashMap<>();
   private Object lastSeries = "";
   private SeriesState current = new SeriesState();
@@ -151,11 +155,15 @@ public final class TimeReader {
   /// Infers the day of a time that has no date from the order of the rows. The first row is on day
   /// 0.
   ///
-  /// Unless the format states the row order, a step back of more than 12 hours means that midnight
-  /// has passed, as from 23:59 to 00:01. A step back of up to five minutes is a repeated row. One
-  /// of up to an hour is a clock change, provided that the previous step was forward and at most a
-  /// minute long. The user is asked about any other step back, and about a step forward of more
-  /// than 12 hours that follows a step back.
+  /// Unless the format states the row order, the step from the previous row decides:
+  ///
+  /// - A step back of more than 12 hours means that midnight has passed, as from 23:59 to 00:01.
+  /// - A step back of up to five minutes is a repeated row.
+  /// - A step back of up to an hour is a clock change, provided that the previous step was forward
+  ///   and at most a minute long.
+  ///
+  /// The user is asked about any other step back, and about a step forward of more than 12 hours
+  /// that follows a step back.
   private long timeOfDay(long time, SeriesState state, long line) {
 
     long day = DateText.DAY_MICROS;
@@ -191,6 +199,9 @@ public final class TimeReader {
     return next;
   }
 
+  /// Converts the stamp of a date to microseconds since 1970. A stamp holds the microseconds
+  /// shifted left by one bit, and its low bit is set if the text had a UTC offset. Returns `NONE`
+  /// if the date is invalid.
   private long resolveDate(long stamp, SeriesState state, long line) {
     boolean inUtc = (stamp & 1) == 1 || clock.utc();
     boolean absolute = inUtc || zone.isPresent();

@@ -19,7 +19,11 @@ import java.util.Optional;
 final class EcgChecks {
   private static final double LOW_RATE = 50;
   private static final double HIGH_RATE = 100;
+
+  /// A mean heart rate below this, or above `RED_HIGH_RATE`, is a severe finding. All rates are in
+  /// beats per minute.
   private static final double RED_LOW_RATE = 41;
+
   private static final double RED_HIGH_RATE = 130;
   private static final double LOWEST_RATE = 30;
   private static final double HIGHEST_RATE = 180;
@@ -30,6 +34,9 @@ final class EcgChecks {
   /// Irregular or paced beats are reported once they reach this fraction of all beats.
   private static final double NOTABLE_SHARE = 0.03;
 
+  /// It is a data problem if more than this fraction of the RR intervals are not between normal
+  /// beats. The same threshold, applied to the fraction of irregular beats, makes an irregular
+  /// rhythm a moderate finding outside a ward.
   private static final double MAX_EXCLUDED_SHARE = 0.2;
 
   /// If the fraction of normal beats is below this, the beats classified as ventricular (V) may be
@@ -135,8 +142,8 @@ final class EcgChecks {
         Optional.of(pause));
   }
 
-  /// Judges the heart rate from its extremes, which are all that a report from release 0.4.0
-  /// contains.
+  /// Judges the heart rate from its extremes alone. This is the fallback for reports from release
+  /// 0.4.0, which lack the per-second heart rate (`EcgSummary.rate` is empty).
   private void judgeRates(Events events) {
     Optional<Point> low = events.lowestMinute().filter(rate -> rate.value() < RED_LOW_RATE);
     low.or(() -> events.lowestRate().filter(rate -> rate.value() < LOWEST_RATE))
@@ -200,8 +207,11 @@ final class EcgChecks {
         Optional.of(run.rate()));
   }
 
-  /// Reports an irregular rhythm. Outside a ward, a few irregular minutes may just be deep
-  /// breathing or movement.
+  /// Reports atrial fibrillation if an episode was found, and otherwise an irregular rhythm.
+  /// Outside a ward, a small share of irregular beats is only a mild finding, because deep
+  /// breathing or movement may have caused it.
+  ///
+  /// A sampling rate of 0 means that the input was a list of RR intervals, with no ECG waveform.
   private void judgeIrregularity(EcgSummary ecg, EcgSummary.Quality quality) {
     double share = quality.irregularShare();
     var fibrillation = ecg.atrialFibrillation().filter(found -> found.episodes() > 0).orElse(null);
@@ -256,7 +266,8 @@ final class EcgChecks {
       assessor.addDataProblem(1, "no beats were found in the ECG");
       return;
     }
-    // Release 0.4.0 did not count the last stretch without beats as a pause.
+    // Release 0.4.0 did not count a final stretch without beats as a pause, so it is reported here.
+    // Reports from that release are recognized by their empty `rate`.
     for (Stretch last : ecg.noSignal()) {
       if (last.toSeconds() >= quality.seconds() - 1
           && last.reason().equals("no beats")

@@ -5,17 +5,21 @@ import dev.millrace.client.operation.CohortOperations.Severity;
 import java.util.Optional;
 
 /// Compares one vital sign with its lower and upper limits, and reports a finding for each limit
-/// that was crossed. The sign may be a table column or be derived from a waveform. If the values
-/// stop while they are far beyond a limit and no episode is more than mild, this is reported as an
-/// obstacle: a data problem that prevents the conclusion that all is normal.
+/// that was crossed. The sign may be a table column or be derived from a waveform. An *episode* is
+/// one period beyond a limit, and the sign's `Report.Burden` holds the limits and the total time
+/// beyond them.
 ///
-/// @param assessor collects the findings and obstacles, and decides whether the recording needs
+/// @param assessor collects the findings and data problems, and decides whether the recording needs
 ///   review
 /// @param chart the name of the sign whose chart shows the finding
 /// @param name the sign's name as it appears in the finding's text
 record LimitChecks(ReviewAssessor assessor, String chart, String name, Report.Sign vitalSign) {
 
-  /// Checks both limits.
+  /// Checks the lower limit and then the upper one.
+  ///
+  /// The last value before a gap, or before the end of the recording, may be far beyond a limit
+  /// (`cutOff`). If the sign has no moderate or severe episode, that value is reported as a data
+  /// problem, which prevents the conclusion that all is normal.
   void assess() {
     assess(true);
     assess(false);

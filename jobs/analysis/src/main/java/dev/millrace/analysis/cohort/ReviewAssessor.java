@@ -40,7 +40,9 @@ final class ReviewAssessor {
   /// to 1.
   static final double MAX_WEIGHT = 1.9;
 
-  // A priority is one of these ranks, plus a weight for how much of the recording is affected.
+  // Findings and obstacles are sorted by priority, highest first. A priority is one of these base
+  // ranks plus a weight, such as the affected fraction of the recording. Mild findings have the
+  // base rank -1.
   private static final double SEVERE = 10;
   private static final double MODERATE = 8;
   static final double FAILURE = 7;
@@ -69,6 +71,9 @@ final class ReviewAssessor {
     this.formatter = formatter;
   }
 
+  /// Runs all checks for one person, or for a recording that has only waveforms if `person` is
+  /// empty. If the analysis failed, the failure is recorded as an obstacle instead. The report's
+  /// `doubts` are questions that the user must answer before the analysis can succeed.
   static ReviewAssessor of(Report report, Optional<Report.Person> person, boolean scriptChanged) {
     double seconds =
         person
@@ -96,7 +101,8 @@ final class ReviewAssessor {
     assessor.obstacles.sort(Comparator.comparingDouble(one -> -one.priority()));
     person.ifPresent(assessor::markOxygenSupplyChecked);
     assessor.unchecked = assessor.findUnchecked(report, person);
-    // Only mild findings can remain for a sign that has too few values to be checked.
+    // Drop the findings for signs that are listed as not checked. These are all mild, because
+    // `findUnchecked` omits any sign that has a more serious finding.
     assessor.findings.removeIf(one -> assessor.unchecked.contains(one.what().sign()));
     assessor.sparkline = assessor.sparkline(report, person);
     return assessor;
@@ -224,7 +230,15 @@ final class ReviewAssessor {
     }
   }
 
-  /// Returns the columns, waveforms and notes that have values but were not checked.
+  /// Returns the names of the columns, waveforms and notes that have values but were not checked.
+  ///
+  /// Besides the signs marked as checked, the list omits:
+  /// - the inputs of the NEWS2 early warning score, if that score was checked or produced a finding
+  /// - the oxygen supply columns (`supplies`)
+  /// - signs whose NEWS2 points were added up (`together`)
+  /// - arterial waveforms from which a systolic pressure was derived
+  /// - signs that have a moderate or severe finding
+  /// - ECG leads
   private List<String> findUnchecked(Report report, Optional<Report.Person> person) {
     boolean scored =
         checked.contains(Summaries.NEWS2)
@@ -288,8 +302,8 @@ final class ReviewAssessor {
           switch (code(report, warning)) {
             case Warning.COUNTED, Warning.INFERRED, Warning.TOO_MANY_CHARTS, Warning.ECG_FIGURES ->
                 true;
-            // Most devices export some column that has no rules. This is an obstacle only if none
-            // of the vital signs has rules.
+            // Most devices export some column for which the analysis has no rules. This warning is
+            // an obstacle only if no vital sign was checked or found too short to check.
             case Warning.NO_RULES -> !(checked.isEmpty() && tooShort.isEmpty());
             case Warning.NO_NEWS2_ROUND -> scored;
             default -> false;
@@ -319,8 +333,9 @@ final class ReviewAssessor {
                 : Warning.codeFromLegacyText(warning));
   }
 
-  /// Reports rejected rows that have abnormal values. A row that names no known person counts for
-  /// everyone.
+  /// Reports rejected input rows that have abnormal values (`setAside`) as a data problem. A row
+  /// that names no known person counts for everyone. Also reports a gap in the ECG if any rows were
+  /// rejected, because the gap may hide a finding.
   private void judgeRejectedRows(Report report, Optional<Report.Person> person) {
     String name = person.map(Report.Person::name).orElse("");
     report.setAside().stream()

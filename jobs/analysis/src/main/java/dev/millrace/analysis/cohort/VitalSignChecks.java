@@ -17,6 +17,9 @@ import java.util.Optional;
 /// (National Early Warning Score). An obstacle is a data problem, such as a gap, that prevents the
 /// conclusion that all is normal.
 ///
+/// A sign's `lapses` describe its gaps and its cells that hold text instead of a number. Its
+/// `burden` holds its limits, its desaturation rates and the total time that has values.
+///
 /// `docs/analysis-cohort.md` gives the source of each threshold.
 final class VitalSignChecks {
   /// The oxygen flow, in litres per minute, at which a result needs review.
@@ -194,8 +197,9 @@ final class VitalSignChecks {
             : "");
   }
 
-  /// Reports the combined NEWS2 points of several vital signs, but only if they are more severe
-  /// than any existing finding.
+  /// Reports the worst period in which several vital signs score NEWS2 points at once, but only if
+  /// it is more severe than every existing finding. If any sign consists of spot checks, which are
+  /// too far apart to tell how long a value lasted, the text gives only the start of the period.
   private void judgeCombinedScore(Report.Together found) {
     if (!assessor.hasFindingOfAtLeast(found.severity())) {
       boolean timed =
@@ -265,7 +269,9 @@ final class VitalSignChecks {
   }
 
   /// Marks a vital sign as checked if it has enough values. Otherwise, records that it covers too
-  /// little of the recording, or that its series is too short.
+  /// little of the recording, or that its series is too short. A sign is skipped if it has no
+  /// values, or if its `burden` has neither limit. A unit that starts with `°` identifies a
+  /// temperature, which needs less coverage.
   private void judgeCoverage(String name, Report.Sign sign) {
     Report.Channel values = sign.values();
     Optional<Burden> burden = sign.burden();

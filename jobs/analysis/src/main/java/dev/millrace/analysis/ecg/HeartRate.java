@@ -18,11 +18,15 @@ final class HeartRate {
   private static final int MEDIAN_RADIUS_SECONDS = 5;
 
   private final DerivedSign vitalSign;
+
+  /// A ring buffer that holds the rate of each of the last 11 seconds.
   private final double[] rates = new double[2 * MEDIAN_RADIUS_SECONDS + 1];
+
   private double lastInterval = Double.NaN;
   private long nextSecond = Long.MIN_VALUE;
 
-  /// The number of seconds since the last gap.
+  /// The number of seconds for which a rate has been computed since the last gap. A gap is a noisy
+  /// beat, or a beat whose RR interval is unknown.
   private long secondsSinceGap;
 
   HeartRate(Template template, DoubleFunction<String> timeFormatter) {
@@ -42,6 +46,8 @@ final class HeartRate {
             timeFormatter);
   }
 
+  /// Adds a beat, and emits the rate for each second whose median window is now complete. The first
+  /// complete window after a gap also supplies the rate for the five seconds before its centre.
   void add(Beat beat) throws IOException {
     double interval = beat.rhythm() == Beat.Kind.NOISY ? Double.NaN : beat.intervalSeconds();
     if (interval > 0) {
@@ -67,6 +73,8 @@ final class HeartRate {
     lastInterval = interval;
   }
 
+  /// Emits the last seconds before a gap, whose median windows will never be complete. If five
+  /// seconds or fewer have passed since the previous gap, they are dropped.
   private void flushBeforeGap() throws IOException {
     if (secondsSinceGap > MEDIAN_RADIUS_SECONDS) {
       emitMedian(

@@ -9,17 +9,24 @@ import java.util.stream.IntStream;
 /// Classifies the heart rhythm around each beat of a series as regular, irregular, paced or noisy,
 /// and decides which beats are in atrial fibrillation.
 ///
-/// The *jitter* of an RR interval is its relative distance from the most similar of the three
-/// before it. Early beats leave the median jitter low, even when every second or third beat is
-/// early. Deep breathing raises the jitter, but keeps the P waves and has an [IntervalPattern].
-/// Only *plain* intervals are used: those between two beats of the usual shape that are not
-/// premature, noisy or a pause.
+/// Irregularity is measured by *jitter*. An RR interval (the time between two beats) is compared
+/// with each of the three intervals before it, and its jitter is the smallest relative difference.
+/// For example, 800 ms after 880, 600 and 1000 ms has a jitter of 0.1. Early beats leave the median
+/// jitter low, even when every second or third beat is early.
+///
+/// Jitter is computed only from *plain* intervals. An interval is plain if it lies between two
+/// beats of the usual shape, and is not premature, noisy or a pause.
+///
+/// Deep breathing also raises the jitter. It differs from fibrillation in two ways: the intervals
+/// follow an [IntervalPattern], and the P waves (the atrial waves that precede each beat) remain.
+/// `Qrs.atrialLikeness` is the correlation of a beat's P wave with those of nearby beats. It is NaN
+/// if the recording has no ECG waveform.
 final class RhythmClassifier {
   private static final int LAGS = 3;
   private static final int WINDOW_RADIUS = 20;
 
-  /// A sequence of beats is irregular if its jitter reaches `MIN_IRREGULAR_JITTER`, or the lower
-  /// `JITTER_WITHOUT_P` when it has no steady P waves.
+  /// A sequence of beats is irregular if its jitter exceeds `MIN_IRREGULAR_JITTER`. If P waves are
+  /// absent, the lower `JITTER_WITHOUT_P` applies instead.
   private static final double MIN_IRREGULAR_JITTER = 0.07;
 
   private static final double JITTER_WITHOUT_P = 0.042;
@@ -27,8 +34,8 @@ final class RhythmClassifier {
   /// P waves are considered absent if their correlation is below this value.
   private static final double ABSENT_P_CORRELATION = 0.7;
 
-  /// An irregular sequence lasts until the jitter falls below this fraction of the jitter limit, or
-  /// P waves return.
+  /// An irregular sequence continues while its jitter stays above this fraction of the jitter
+  /// limit. In this test, the lower limit applies until steady P waves return.
   private static final double END_SHARE = 0.6;
 
   /// P waves are considered steady if their correlation reaches this value.
@@ -65,7 +72,9 @@ final class RhythmClassifier {
   /// Like `pattern`, but including the premature beats, which may themselves recur regularly.
   private final IntervalPattern withPremature;
 
+  /// The median RR interval around each beat, in seconds.
   private final double[] medians;
+
   private final double[] jitter;
   private final double[] pWaveCorrelation;
   private final boolean[] irregular;
@@ -73,8 +82,16 @@ final class RhythmClassifier {
   private final boolean[] fibrillating;
   private final double[] paced;
 
+  /// Classifies all the beats. It first marks the beats with high jitter as irregular, and unmarks
+  /// those that breathing explains. It then checks each fast run separately, and finally looks for
+  /// fibrillation.
+  ///
+  /// If the recording has no ECG waveform, premature beats can't be recognized by their shape, so
+  /// `PrematurePairs` finds them from their timing.
+  ///
   /// @param intervals the RR interval before each beat
-  /// @param runs the result of [TachycardiaRuns#lengths]
+  /// @param runs for each beat, the length of the fast run that it belongs to, or 0 (see
+  ///   [TachycardiaRuns#lengths])
   RhythmClassifier(List<Qrs> beats, double[] intervals, int[] runs) {
     this.beats = beats;
     this.medians = Medians.movingMedian(intervals, WINDOW_RADIUS);
@@ -166,6 +183,8 @@ final class RhythmClassifier {
         && beat.intervalSeconds() < PAUSE_RATIO * medians[index];
   }
 
+  /// Returns the jitter of each plain interval, or NaN where there are too few intervals to
+  /// compare. `plain` holds the indexes of the plain intervals.
   private static double[] jitters(int[] plain, double[] intervals) {
     double[] jitters = new double[plain.length];
     Arrays.fill(jitters, Double.NaN);
@@ -191,6 +210,9 @@ final class RhythmClassifier {
     return ofAll;
   }
 
+  /// Returns, for each beat, whether it is in an irregular sequence. The jitter of such a sequence
+  /// stays above `END_SHARE` of the limit throughout, and exceeds the full limit for more than
+  /// `MIN_SHARE` of its beats.
   private boolean[] findIrregular() {
     boolean[] found = new boolean[beats.size()];
     int from = 0;
@@ -215,9 +237,15 @@ final class RhythmClassifier {
     return found;
   }
 
-  /// Returns, for each beat, whether it is in atrial fibrillation. The result of
-  /// [FibrillationDetector] is accepted unless there is another explanation for the varying
-  /// intervals: a pattern, steady P waves, or early beats.
+  /// Returns, for each beat, whether it is in atrial fibrillation. [FibrillationDetector] proposes
+  /// the beats. A proposed beat is always accepted if its rhythm is irregular and P waves are
+  /// absent.
+  ///
+  /// Any other proposed beat is accepted only if no lasting pattern explains the intervals, and the
+  /// rhythm is either irregular or *scattered*. Scattered means that all of the following hold: the
+  /// detector also finds fibrillation in the plain intervals alone, most nearby intervals are
+  /// plain, the jitter is too high for a steady rhythm with early beats, and there are no steady P
+  /// waves.
   private boolean[] findFibrillation(double[] intervals, int[] plain) {
     boolean[] found = FibrillationDetector.detect(intervals);
     if (IntStream.range(0, found.length).noneMatch(i -> found[i])) {

@@ -4,14 +4,16 @@ import dev.millrace.analysis.qrs.Medians;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/// Finds runs of fast heartbeats in a series of RR intervals. They need their own search because
-/// all intervals within a run are short, so none of its beats looks early compared with its
-/// neighbours.
+/// Finds runs of fast heartbeats in a series of RR intervals (the times between beats, in seconds).
+/// Runs need their own search because all intervals within a run are short, so none of its beats
+/// looks early compared with its neighbours.
 ///
-/// One end of a run must be sudden, and the other may take a few beats at most. In contrast,
-/// exercise and breathing change the rate gradually. For example, the intervals 1.0, 1.0, 0.5, 0.5,
-/// 0.5, 1.0 s contain a run of three beats. Salvos are short runs separated only by single slow
-/// beats.
+/// A run must either start or end suddenly. At its other end, the rate may change gradually, but
+/// only over a few beats. This distinguishes a run from exercise and breathing, which change the
+/// rate gradually at both ends. For example, the intervals 1.0, 1.0, 0.5, 0.5, 0.5, 1.0 s contain a
+/// run of three beats.
+///
+/// The class also finds *salvos*, which are short runs separated only by single slow beats.
 final class TachycardiaRuns {
   /// A fast rhythm that lasts for more beats than this is considered the usual rhythm, unless it
   /// starts at full speed.
@@ -26,8 +28,9 @@ final class TachycardiaRuns {
 
   private static final int BASELINE_BEATS = 7;
 
-  /// A run of more than this many beats must exceed 100 beats per minute. Otherwise, the adjacent
-  /// slow rhythm may be the abnormal one, as when every second beat is blocked.
+  /// A run of more than this many beats must exceed 100 beats per minute (`SLOWEST_SECONDS`). If it
+  /// is slower, it may be the normal rhythm, next to an abnormally slow one in which every second
+  /// beat is blocked, for example.
   private static final int MAX_SHORT_RUN_BEATS = 5;
 
   private static final double SLOWEST_SECONDS = 0.6;
@@ -70,7 +73,8 @@ final class TachycardiaRuns {
   static int[] lengths(double[] intervals) {
     TachycardiaRuns runs = new TachycardiaRuns(intervals);
     runs.findRuns(true);
-    // Search backward too, so that a gradual onset is found as a gradual end.
+    // `findRuns` only finds runs that start suddenly. Search the reversed series too, to find the
+    // runs that start gradually and end suddenly.
     TachycardiaRuns backward =
         new TachycardiaRuns(
             IntStream.range(0, intervals.length)
@@ -124,6 +128,11 @@ final class TachycardiaRuns {
 
   /// Returns the index of the first beat after the run that begins at `start`, or `start` if no run
   /// begins there.
+  ///
+  /// The candidate run lasts while its intervals are at most `FAST_INTERVAL_RATIO` of the baseline.
+  /// If it ends suddenly, it needs at least two beats. If it ends gradually, it must be longer than
+  /// `MAX_SHORT_RUN_BEATS` and clearly fast, and it is extended to the beat at which the usual
+  /// rhythm returns.
   private int findEndOfRun(int start, double baselineInterval) {
     double limit = FAST_INTERVAL_RATIO * baselineInterval;
     int end = start;

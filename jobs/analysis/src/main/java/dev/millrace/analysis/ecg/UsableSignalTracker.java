@@ -9,10 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Tracks the stretches (periods) of an ECG that are unusable, for example because the line is flat
-/// or samples are missing. It sits between the beat detector and the labeller: it forwards the
-/// beats, ensures that no RR interval spans an unusable stretch, and reports long periods without
-/// beats as pauses.
+/// Tracks the stretches (periods) of an ECG that are unusable, for example because the signal is
+/// flat or samples are missing. It receives beats from the beat detector and forwards them to the
+/// labeller, ensuring that no RR interval spans an unusable stretch.
+///
+/// It also reports long periods without beats as pauses. A pause continues through a stretch that
+/// is flat or merely has no beats. Any other kind of unusable stretch interrupts it.
 final class UsableSignalTracker implements QrsFinder.Listener {
   /// The longest RR interval. If two beats are further apart, the time between them counts as a
   /// stretch without a signal.
@@ -38,16 +40,22 @@ final class UsableSignalTracker implements QrsFinder.Listener {
   /// The time of the last beat, or the end of the last gap.
   private double lastSeconds;
 
+  /// Whether the last event was a beat. False at the start of the recording and after an unusable
+  /// stretch.
   private boolean afterBeat;
 
-  /// The start of the current pause: the time of the last beat, or the time from which a beat could
-  /// have been detected.
+  /// The start of the current pause. This is the time of the last beat, unless an unusable stretch
+  /// has since interrupted the pause. In that case it is the end of that stretch.
   private double pauseStart;
 
+  /// Whether `pauseStart` is the time of a beat, rather than the start of the recording or the end
+  /// of an unusable stretch.
   private boolean pauseFollowsBeat;
+
   private boolean lastStretchWasFlat;
 
-  /// Receives periods without beats that do have samples, but are not counted as RR intervals.
+  /// Receives the pauses that are not counted as RR intervals. In such a pause, the recording has
+  /// samples but no beats.
   interface Pauses {
     void add(double fromSeconds, double seconds);
   }
@@ -99,7 +107,9 @@ final class UsableSignalTracker implements QrsFinder.Listener {
     }
   }
 
-  /// Ends a pause that lacks a beat on one side, as at the start or the end of the recording.
+  /// Reports the current pause if it is long enough. This handles a pause that does not lie between
+  /// two beats, such as one at the start or the end of the recording. It does nothing if the last
+  /// event was a beat.
   void endPause() {
     if (!afterBeat
         && lastSeconds - pauseStart

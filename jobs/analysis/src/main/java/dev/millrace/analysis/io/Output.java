@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 /// It also gives the analysis temporary buffers, a cancellation check, and queues that run small
 /// units of work (*pieces*) on the worker's idle task slots.
 public final class Output implements Closeable {
-  /// The maximum number of pieces that one parallel stream of work has in progress.
+  /// The maximum number of pieces that each queue returned by `inParallel` has in progress.
   private static final int PARALLEL_PIECES = 4;
 
   private final Runnable cancellationCheck;
@@ -110,14 +110,18 @@ public final class Output implements Closeable {
     return spool;
   }
 
-  /// Stops cancelled work and lets other jobs take turns. Work that reads no input must call this
-  /// every 100 ms.
+  /// Throws if the task has been cancelled, and otherwise lets other jobs take their turn. Code
+  /// that runs without reading any input must call this every 100 ms.
   public void checkCancelled() {
     cancellationCheck.run();
   }
 
-  /// The number of rows that each person has in `cleaned.csv`, in file order. The code that writes
-  /// that file fills in this map if a script needs it.
+  /// Returns a mutable map from each person in the recording to the number of that person's rows in
+  /// `cleaned.csv`, in file order.
+  ///
+  /// A template can specify a user's script, which `ScriptRuns` runs once per person. It uses these
+  /// counts to split `cleaned.csv` into each person's rows. `CleanedRowSink` fills in the map as it
+  /// writes that file, but only if the template has a script.
   public Map<String, Long> cleanedRows() {
     return cleanedRows;
   }

@@ -44,10 +44,12 @@ public final class AnalyseInstruction implements Instruction {
     return INFO;
   }
 
-  /// Returns the version of this instruction's behaviour. It increases with
-  /// [Report#CHECKS_VERSION], the version of the analysis's checks. This ensures that an outdated
-  /// result, which a rule (an automation on a folder) still has to recompute, is never shown with
-  /// the outcome "nothing stands out".
+  /// Returns the version of this instruction's behaviour, which increases with
+  /// [Report#CHECKS_VERSION], the version of the analysis's checks.
+  ///
+  /// When the checks change, a rule (an automation on a folder) has to recompute its earlier
+  /// results. Because the two versions increase together, a result that is still waiting to be
+  /// recomputed is never shown with the outcome "nothing stands out".
   @Override
   public long semantics() {
     return Report.CHECKS_VERSION + 2L;

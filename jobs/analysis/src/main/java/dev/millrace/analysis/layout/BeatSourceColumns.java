@@ -32,6 +32,10 @@ import java.util.stream.Stream;
 /// there are none, a column of RR intervals (the times between beats). This is one step in
 /// detecting a table's `Layout`.
 ///
+/// The template (the user's analysis settings) may specify an analysis method. The method `VITALS`
+/// turns the search off. Any other method needs heartbeats, so a table from which none can be
+/// derived is rejected. If the template specifies no method, heartbeats are optional.
+///
 /// @param scan the table's header, first rows and column statistics
 /// @param timing the table's clock and sampling rate
 /// @param warnings receives any guesses that were made, and the reasons why a column was not used
@@ -119,9 +123,10 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
     return beats;
   }
 
-  /// Returns the columns that hold ECG leads. These are the lead that the template specifies, or
-  /// else the columns with a lead's name. If there are none, the values of generically named
-  /// columns are tested for an ECG waveform.
+  /// Returns the columns that hold ECG leads. If the template specifies a lead, only that column is
+  /// used. Otherwise the leads are the columns with a lead's name, or the table's only numeric
+  /// column if the template specifies a method. If there are still none, the values of generically
+  /// named columns, such as `ch1`, are tested for an ECG waveform.
   private List<Integer> leads(Runnable checkCancelled) throws IOException {
     Template template = scan.template();
     List<Integer> numeric = scan.numericColumns();
@@ -203,15 +208,19 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
         .sum();
   }
 
-  /// Whether a column has exactly one interval per beat. A monitor may instead write its latest
+  /// Whether a column has exactly one RR interval per beat. A monitor may instead write its latest
   /// interval every second, which misses some beats and repeats others. The column is accepted in
-  /// three cases:
+  /// any of three cases.
   ///
-  /// First, the table's clock is itself derived from the intervals. Second, more than a third of
-  /// the intervals equal the time since the previous row to within 2 ms, and either the column's
-  /// name indicates intervals or the row spacing varies. Third, the name indicates intervals, they
-  /// add up to the elapsed time to within 10 %, and either the row spacing varies or some cells
-  /// hold several intervals.
+  /// First, the times of the rows were themselves computed from the intervals.
+  ///
+  /// Second, more than a third of the intervals equal the time since the previous row, to within 2
+  /// ms. In addition, either the column's name must indicate intervals or the rows must be unevenly
+  /// spaced.
+  ///
+  /// Third, the column's name indicates intervals, and they add up to the elapsed time to within
+  /// 10%. In addition, either the rows must be unevenly spaced or some cells must hold several
+  /// intervals.
   private boolean hasOneIntervalPerBeat(int column) {
     double unit = scan.intervalUnit(column).orElseThrow().unitMicros();
     double[] values =

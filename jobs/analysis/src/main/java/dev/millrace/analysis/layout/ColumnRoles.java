@@ -16,9 +16,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Identifies the role of each special column in a table of vital signs, from the column names and
-/// a sample of rows. Settings in the template take precedence. Any table may have time, person and
-/// device columns. A table with one row per measurement also has a "channel" column that names the
-/// measurement (such as `HR`), a value column and perhaps a unit column.
+/// a sample of rows. Settings in the template (the user's analysis settings) take precedence. Any
+/// table may have time, person and device columns. A table with one row per measurement also has a
+/// "channel" column that names the measurement (such as `HR`), a value column and perhaps a unit
+/// column.
+///
+/// A *key* column, such as the device, tells apart rows that have the same time, person and
+/// channel, so that they don't count as duplicates. Columns are given by index, and -1 means that
+/// there is no such column.
 record ColumnRoles(Sample sample, Template template) {
   private static final Pattern PERSON =
       Pattern.compile(
@@ -145,9 +150,12 @@ record ColumnRoles(Sample sample, Template template) {
   }
 
   /// Finds the value column: the one whose numbers are most often typical of the vital sign named
-  /// in the row's channel cell. Returns -1 if there is none. On a tie the last column wins: a table
-  /// that has both original values and values in standard units puts the standard ones further
-  /// right.
+  /// in the row's channel cell. It must have a typical number in more than half of the rows that
+  /// name a vital sign. Time and ID columns are skipped, as are columns whose name contains a word
+  /// that rules out a vital sign (`Term.OTHER`). Returns -1 if there is no value column.
+  ///
+  /// On a tie the last column wins, because a table that has both original values and values in
+  /// standard units puts the standard ones further right.
   private int findValueColumn(int channel, TimeColumns time) {
     if (channel < 0) {
       return -1;
@@ -201,8 +209,9 @@ record ColumnRoles(Sample sample, Template template) {
             .orElse(-1);
   }
 
-  /// Whether a column's cells match the units of the vital signs in their rows. A ward `C`, a sex
-  /// `F` or a patient `K` looks like a unit, but fails this test.
+  /// Whether a column could be the unit column. At least one of its cells must fit the vital sign
+  /// named in the same row, unless no row can be checked. Temperatures are not checked. This rules
+  /// out columns that only look like units, such as a ward `C`, a sex `F` or a patient `K`.
   private boolean hasUnitsOf(int channel, int column) {
     List<Boolean> fitting =
         sample.rows().stream()
@@ -265,6 +274,9 @@ record ColumnRoles(Sample sample, Template template) {
             .count();
   }
 
+  /// Returns the columns that identify a person. If the template lists any, they are used; its
+  /// value `Template.NONE` means that all rows belong to one person. Otherwise the columns are
+  /// chosen by name. If no name indicates a person, the device columns are used instead.
   private List<Integer> findPersonColumns(int channel) {
     if (!template.person().isEmpty()) {
       return template.person().stream()

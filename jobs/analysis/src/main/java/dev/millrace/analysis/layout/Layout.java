@@ -55,10 +55,12 @@ public final class Layout {
   private final Optional<Timing> timing;
   private final Fields fields;
   private final boolean beatTimes;
+
+  /// Finds the columns that might identify persons. Empty if the person column is already known.
   private final Optional<PersonColumnCandidates> columnCandidates;
 
-  /// Maps each field that is constant in the first rows, but might still identify a person, to its
-  /// column.
+  /// The label columns that are constant in the first rows, but might change later and turn out to
+  /// identify persons. Maps each column's field index to its column index. See `checkPerson`.
   private final Map<Integer, Integer> constantLabels = new HashMap<>();
 
   private Layout(TableScan scan, Runnable checkCancelled) throws IOException {
@@ -149,6 +151,9 @@ public final class Layout {
     }
   }
 
+  /// Decides what each column contains, apart from those with a role such as time or person. In a
+  /// table with one row per measurement, it does the same for each kind of measurement.
+  /// `beatSourceUses` holds the ECG lead and RR interval columns, by column index.
   private Fields decideFields(Map<Integer, Field.Use> beatSourceUses) {
     var signResolver = new VitalSignResolver(template(), warnings::add);
     var builder = new Fields.Builder();
@@ -203,9 +208,10 @@ public final class Layout {
     return builder.build();
   }
 
-  /// Whether a column named like RESP or PULSE holds a waveform instead of a rate per minute. That
-  /// is assumed if the table has a high sampling rate, neither the name nor the unit indicates a
-  /// rate, and the values either change frequently without gaps or are mostly too small for a rate.
+  /// Whether a column with a name such as RESP or PULSE holds a waveform instead of a rate per
+  /// minute. This requires a high sampling rate, and that neither the name nor the unit indicates a
+  /// rate. In addition, the values must either change frequently with no empty cells, or be mostly
+  /// below 3, which is too small for a rate.
   private boolean isWave(int column) {
     Heading heading = scan.sample().heading(column);
     NameWords words = NameWords.of(scan.bestName(column));
@@ -320,6 +326,8 @@ public final class Layout {
     }
   }
 
+  /// Returns the number of rows per second. Returns 0 if the timing is unknown, or if the table has
+  /// one row per measurement.
   private double samplingRateHertz() {
     return timing.isPresent() && header().isWide() ? timing.get().sampling().perSecond() : 0;
   }

@@ -129,12 +129,15 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
         || LeadNames.isLead(heading.name());
   }
 
-  /// Whether a column distinguishes rows that share a time. Waveform samples with rounded
-  /// timestamps do that too. To exclude them, a column that does not look like names may have at
-  /// most three times as many distinct values as there are rows per timestamp.
+  /// Whether a column tells apart rows that have the same time, as a person column does when
+  /// several people are measured at once.
   ///
-  /// For example, with two rows per timestamp, a column with the bed numbers 1 and 2 qualifies. A
-  /// column of waveform samples with 200 different values doesn't, because the limit is six.
+  /// A column of waveform samples does that too if the timestamps are rounded, but it has many more
+  /// distinct values. So unless the column looks like names, its number of distinct values is
+  /// limited to three times the number of rows per timestamp.
+  ///
+  /// For example, with two rows per timestamp the limit is six. A column with the bed numbers 1 and
+  /// 2 qualifies, and a column of waveform samples with 200 different values doesn't.
   private boolean distinguishesSimultaneousRows(int column) {
     return !header.time().columns().isEmpty()
         && sample.distinguishesSimultaneousRows(header, column)
@@ -143,6 +146,9 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
                 <= 3L * sample.rows().size());
   }
 
+  /// Whether a column's name suggests something other than a person, such as `status`. A name with
+  /// a word that rules out a vital sign (`Term.OTHER`) also counts, unless the name ends like an
+  /// ID.
   private boolean nameSuggestsNonPerson(int column) {
     Heading heading = sample.heading(column);
     return heading.matches(NON_PERSON_NAME)
@@ -173,9 +179,11 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
             && sample.distinctCount(column) <= Math.max(20, sample.rows().size() / 20));
   }
 
-  /// Whether the time or a vital sign jumps when this column changes. The rows of different persons
-  /// come in blocks or alternate, so a column that changes only now and then, like a flag, is
-  /// excluded.
+  /// Whether the time or a vital sign jumps when this column's value changes.
+  ///
+  /// The rows of different persons either come in one block per person (`AAABBB`) or alternate
+  /// (`ABABAB`). In a table with one column per vital sign, a column that fits neither pattern is
+  /// excluded: it changes only now and then and returns to earlier values, as a flag does.
   private boolean timeOrVitalSignJumpsWith(int column) {
     List<String> cells = sample.cells(column).toList();
     long changes =
@@ -198,8 +206,9 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
         || vitalSignColumns.stream().anyMatch(sign -> jumps(column, sample.numbers(sign)));
   }
 
-  /// Whether values change much more from one label to another than within one. The rows of the
-  /// labels may alternate.
+  /// Whether `values` change much more between rows with different labels than between rows with
+  /// the same label. A row's label is its cell in `column`. Rows with the same label don't have to
+  /// be adjacent.
   ///
   /// For example, a heart rate of 60, 61, 60 under the label `A`, followed by 95, 96, 95 under `B`,
   /// changes by 1 within a label and by 35 between them, which is more than three times as much.

@@ -15,9 +15,9 @@ import java.util.Objects;
 public final class TableRedaction {
   private TableRedaction() {}
 
-  /// Whether a file is a text table without a title that contains only times and measurements known
-  /// to the template. An unknown column could hold names, and a workbook can hold much more than
-  /// its table.
+  /// Whether a file is anonymous: it must be a text table that has no title lines and contains only
+  /// times and measurements known to the template. Unknown columns are refused because they could
+  /// hold names, and workbooks because they can hold much more than one table.
   ///
   /// @param maxLines the maximum number of lines to examine
   /// @throws dev.millrace.tables.UnreadableTableException if the file is not a table

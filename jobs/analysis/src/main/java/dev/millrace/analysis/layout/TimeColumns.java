@@ -18,10 +18,13 @@ import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
-/// The columns that together give the time of a row. There may be none, one, a date and a time, or
-/// one for each component from the year (or a day count) down to the second.
+/// The columns that together give the time of a row. There may be no time column, a single one, a
+/// date column and a time column, or one column for each component from the year (or a day count)
+/// down to the second.
 ///
-/// @param suffixes the text appended after each cell when the cells are joined
+/// @param columns the column indexes, largest component first
+/// @param suffixes the text appended after each cell when the cells are joined. For example, a date
+///   and a time have the suffixes `" "` and `""`
 public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   static final TimeColumns NONE = new TimeColumns(List.of(), List.of());
 
@@ -47,8 +50,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   private static final Pattern DAY_COUNT =
       Pattern.compile("(?:study|icu|hospital|postop)?(?:days?|tag)(?:no|nr|number)?|pod");
 
-  /// The suffix given to every column of a time that starts with a day count. Such cells are added
-  /// up rather than joined: day 2, hour 5 gives `53`, in the unit of the last column.
+  /// A marker that replaces every suffix when the first column is a day count. The cells are then
+  /// added up rather than joined, in the unit of the last column: day 2, hour 5 gives `53` hours.
   private static final String DAYS = "d";
 
   private static final int HOUR_COMPONENT_INDEX = 3;
@@ -101,8 +104,10 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   }
 
   /// Returns the time columns that the template specifies. If it specifies none, scores each
-  /// candidate by its name, its contents and how well it tells the rows apart, and returns the
-  /// best, or `NONE`.
+  /// candidate by its name, its contents and how well it tells the rows apart. Returns the best
+  /// candidate, or `NONE` if the table has no time.
+  ///
+  /// @param stated the template's `clock` settings
   static TimeColumns find(Sample sample, Optional<Template.Timing> stated) {
     Optional<Integer> statedDate = stated.flatMap(Template.Timing::date).map(sample::indexOfColumn);
     int date =
@@ -147,8 +152,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
                 parts, parts.columns().size() > 2 || !parts.suffixes().contains(DAYS) ? 10 : 7));
     long maxDistinctTimes =
         scores.keySet().stream().mapToLong(time -> time.distinctTimeCount(sample)).max().orElse(0);
-    // Prefer a candidate that tells the rows apart over a coarser one, unless the coarser one
-    // includes the date.
+    // Prefer a candidate that has many distinct times over a coarser one. A coarser candidate that
+    // includes the date can still win, because its score is already high.
     scores.replaceAll((time, score) ->
         score
             + (time.distinctTimeCount(sample) * 2 > maxDistinctTimes
@@ -210,8 +215,11 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
     return sample.rows().stream().map(this::text).distinct().count();
   }
 
-  /// Scores how likely a column is to hold the time, based on its content and name. Returns 0 if it
-  /// can't be the time.
+  /// Scores how likely a column is to hold the time, or returns 0 if it can't.
+  ///
+  /// Cells that parse as dates or times score highest, unless the column's name suggests something
+  /// else. Next come numbers under a name that suggests a time. As a last resort, a first column
+  /// whose values keep rising scores 1.
   private static int score(Sample sample, int column) {
     Heading heading = sample.heading(column);
     NameWords words = heading.withUnitFromName().words();
@@ -285,7 +293,11 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
     return wraps;
   }
 
-  /// Finds a time that is split across several columns, such as year, month, day and hour.
+  /// Finds a time that is split across several columns. It may start with year, month and day
+  /// columns, with a date column, or with a day count. Columns for the hour, minute and second may
+  /// follow.
+  ///
+  /// @param date the index of the date column, or -1 if there is none
   private static Optional<TimeColumns> findSplitTime(Sample sample, int date) {
     List<Integer> parts =
         COMPONENT_NAMES.stream()

@@ -87,6 +87,8 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
         rate.orElse(0));
   }
 
+  /// Returns the format of the time column: the template's `clock.format` if that applies to the
+  /// column's cells, and otherwise a format detected from the cells and the heading.
   private static String format(TableScan scan, OptionalDouble rate, Consumer<String> warnings) {
     TimeFormatDetector times = scan.scanner().clock();
     Heading heading = scan.sample().heading(scan.header().time().columns().getLast());
@@ -159,6 +161,11 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
         choices);
   }
 
+  /// Builds the clock, computes the time of each of the first rows, and determines the sampling
+  /// rate. Unless `format` says that the rows are numbered samples, the rate is estimated from the
+  /// longest time series.
+  ///
+  /// @param rate the stated number of rows per second, or 0 if there is none
   private static Timing timeSampleRows(
       TableScan scan, RowClock.Basis basis, TimeColumns time, String format, double rate) {
     Sample sample = scan.sample();

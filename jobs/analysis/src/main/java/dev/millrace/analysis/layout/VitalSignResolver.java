@@ -41,6 +41,11 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
   /// Returns the field that a column holds, or two or three fields for a blood pressure such as
   /// `120/80`. A column that isn't recognized as a vital sign becomes a plain number or text field.
   ///
+  /// The name is first looked up among the template's names and aliases. A column found in this way
+  /// is called *listed*. Any other name is interpreted word by word, and `Term.OTHER` marks a word
+  /// that rules out a vital sign. The name `RR` can also mean the intervals between heartbeats, so
+  /// unless it is listed, its values must be typical of the vital sign.
+  ///
   /// @param hint words to use in place of an uninformative column name
   List<Field> of(Heading written, ColumnProfile profile, Optional<String> hint) {
     Heading heading = written.unit().isPresent() ? written : written.withUnit(profile.unit());
@@ -169,6 +174,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
         .toList();
   }
 
+  /// Returns the field for a column that records supplemental oxygen. If the column's only code is
+  /// `N`, its heading decides whether that means "no" or "nasal cannula".
   private Field oxygen(Heading heading, Column column, ColumnProfile profile, boolean listed) {
     boolean yesOrNo =
         profile.hasYes()
@@ -203,6 +210,13 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
 
   /// Returns the field for a vital sign, with any unit conversion that it needs. Returns empty if
   /// the column's unit or values don't fit that sign.
+  ///
+  /// A temperature is judged by its values as well as its stated unit. In °F, the limits are
+  /// converted and the values are kept. In kelvins, the values are converted to °C. If most values
+  /// of a vital sign are impossible, a scale factor is tried, so that a saturation of 0.97 becomes
+  /// 97%.
+  ///
+  /// @param listed whether the template lists the column under the name that the file uses
   private Optional<Field> inUnit(
       Heading heading, Column vitalSign, ColumnProfile profile, boolean listed) {
     Optional<String> written = withoutUnit(heading).unit();

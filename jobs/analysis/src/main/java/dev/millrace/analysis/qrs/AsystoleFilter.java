@@ -5,25 +5,27 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Removes waves that were detected as beats only because no real beat is nearby: the P waves and
-/// noise during a ventricular standstill (asystole). An instance processes the successive blocks of
+/// Removes false beats from a ventricular standstill (asystole). With no real beat nearby, the
+/// detector mistakes P waves and noise for beats. An instance processes the successive blocks of
 /// samples of one ECG lead. Not thread-safe.
 ///
-/// The detector adapts to the largest nearby waves, so that it can follow a lead whose amplitude
-/// drops. Each run of weak waves is therefore compared with a `BeatModel` built from the beats on
-/// either side of it. See `docs/design/analysis.md`.
+/// These mistakes happen because the detector adapts to the largest nearby waves, so that it can
+/// follow a lead whose amplitude drops. This filter therefore compares each run of weak waves with
+/// a `BeatModel` (a typical beat shape) built from the beats on either side of the run. See
+/// `docs/design/analysis.md`.
 final class AsystoleFilter {
   /// A wave is weak if its strength is below this fraction of that of the neighbouring beats.
   private static final double WEAK_STRENGTH_RATIO = 0.5;
 
-  /// Weak waves in a shorter period are kept, because removing them would not create a pause.
+  /// A run of weak waves is kept if the beats around it are less than this far apart, because
+  /// removing the run would not create a pause.
   private static final double MIN_SECONDS = 3;
 
   private static final int MODEL_BEATS = 15;
   private static final int MIN_MODEL_BEATS = 3;
 
-  /// A model of the last beats before a standstill that continues past the end of the previous
-  /// block.
+  /// If the previous block ended during a standstill, a model of the last beats before that
+  /// standstill. Otherwise null.
   private @Nullable BeatModel previousBlockModel;
 
   /// Filters the waves of the next block, returning those that are beats.

@@ -5,14 +5,17 @@ import java.util.Arrays;
 import java.util.List;
 
 /// Decides which of the candidate waves in one ECG lead are heartbeats. It works on one block (a
-/// section of up to five minutes) at a time. [Candidate] explains the terms *strength*,
-/// *sharpness*, *level* and *background*.
+/// section of up to five minutes) at a time.
 ///
 /// Each candidate has a score, which is positive if it looks like a beat. Each interval between two
 /// chosen candidates has a cost. Dynamic programming finds the sequence with the best total. It
 /// runs twice. The first pass knows only the strengths. The second also knows the strength, the
 /// shapes and the rhythm of the beats that the first pass found nearby. So a weak wave is accepted
 /// where a beat is due, and a strong wave of an unknown shape is rejected where none is due.
+///
+/// A [Candidate]'s *strength* measures how steep its slopes are. Its *sharpness* is its curvature
+/// divided by its strength, and is low for P and T waves. The *level* is the typical strength of
+/// the largest waves nearby, and the *background* is the same measure taken between the waves.
 final class BeatDetector {
   /// The refractory period, which is the minimum time between two beats.
   static final double REFRACTORY_SECONDS = 0.2;
@@ -26,9 +29,9 @@ final class BeatDetector {
   private static final double BACKGROUND_SHARE = 0.5;
   private static final double HIGHEST_SCORE = 1;
 
-  /// A correlation with other beats above `NEUTRAL_LIKENESS` raises the score, and a lower one
-  /// reduces it. The correlation is floored at `MIN_LIKENESS`, because a real beat may have a new
-  /// shape.
+  /// A wave's *likeness* is its correlation with nearby beats. A likeness above `NEUTRAL_LIKENESS`
+  /// raises the score, and a lower one reduces it. The likeness is floored at `MIN_LIKENESS`,
+  /// because a real beat may have a new shape.
   private static final double NEUTRAL_LIKENESS = 0.85;
 
   private static final double MIN_LIKENESS = 0.7;
@@ -48,7 +51,8 @@ final class BeatDetector {
   private static final double SHORT_WEIGHT = 0.5;
   private static final double PAUSE_COST = 1.5;
 
-  /// Above this ratio of background to level, an extra wave is more likely noise than a beat.
+  /// The signal counts as noisy above this ratio of background to level. An extra wave is then more
+  /// likely noise than a beat, so short intervals cost more.
   private static final double QUIET_BACKGROUND_RATIO = 0.06;
 
   private static final double NOISY_SHORT_WEIGHT = 15;
@@ -176,6 +180,12 @@ final class BeatDetector {
     return second;
   }
 
+  /// Returns the sequence of candidates that maximizes the sum of the scores minus the costs of the
+  /// intervals.
+  ///
+  /// `totals[i]` is the best total of any sequence that ends at candidate `i`, and `previous[i]` is
+  /// the candidate before `i` in that sequence, or -1. All candidates at least `LONGEST_SECONDS`
+  /// before `i` cost the same to connect to, so only the best of them is remembered.
   private List<Candidate> bestSequence() {
     int count = scores.length;
     double[] totals = new double[count];
@@ -256,15 +266,16 @@ final class BeatDetector {
             (seconds / intervals[at] - LONG_INTERVAL_RATIO) / (2 - LONG_INTERVAL_RATIO), 0.0, 1.0);
   }
 
-  /// How much weaker and blunter a wave is than the beat beside it, as its P or T wave would be.
+  /// Returns a penalty for treating `wave` as a beat. It grows the weaker and blunter `wave` is
+  /// than the adjacent `beat`, because `wave` is then probably that beat's P or T wave.
   private static double minorWavePenalty(Candidate wave, Candidate beat) {
     double weaker = Math.min(beat.strength(), beat.level()) / wave.strength();
     return logAboveOne(MINOR_WAVE_RATIO * weaker * beat.sharpness() / wave.sharpness());
   }
 
-  /// Returns a penalty that grows with how much sharper a wave shortly before the candidate is.
-  /// This catches the T wave of a small ventricular beat, which can be larger than the beat itself
-  /// and can resemble the normal beats.
+  /// Returns a penalty for a candidate that closely follows a sharper wave, and so may be its T
+  /// wave. The penalty grows with the ratio of their sharpness. This catches the T wave of a small
+  /// ventricular beat, which can be larger than the beat itself and can resemble the normal beats.
   private double tWavePenalty(int index) {
     Candidate wave = candidates.get(index);
     double most = 1;

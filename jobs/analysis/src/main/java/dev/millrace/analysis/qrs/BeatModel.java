@@ -62,7 +62,8 @@ final class BeatModel {
   private final Shape unfiltered;
   private final boolean trusted;
 
-  /// The median shapes from 100 to 340 ms before the beats.
+  /// The median shapes of the signal from 100 to 340 ms before the reference beats, in steps of 5
+  /// ms. This is where their P waves are expected.
   private final List<Shape> pWaveShapes;
 
   BeatModel(List<Candidate> beats, LeadSamples samples) {
@@ -81,8 +82,9 @@ final class BeatModel {
             .toList();
   }
 
-  /// Returns the waves in a run of weak waves that are beats. Each is judged together with its
-  /// neighbours, which cancels out noise.
+  /// Returns the real beats in a run of weak waves. Each wave is judged together with its
+  /// neighbours, which cancels out noise. If the reference beats may themselves be artefacts, all
+  /// the waves are kept.
   List<Candidate> beatsAmong(List<Candidate> weak, LeadSamples samples) {
     int count = Math.min(NEARBY_WAVES, weak.size());
     return IntStream.range(0, weak.size())
@@ -94,6 +96,21 @@ final class BeatModel {
         .toList();
   }
 
+  /// Whether a weak wave is a real beat. The first rule that applies decides:
+  ///
+  /// 1. It is a beat if the nearby waves are alike and narrower than the reference beats, unless it
+  ///    is weak enough to be stray noise.
+  ///
+  /// 2. It is not a beat if the nearby waves match the reference P waves.
+  ///
+  /// 3. It is a beat if it has the form of the reference beats, or is too strong to count as faint.
+  ///
+  /// 4. It is not a beat if it is weaker than `NOISE_STRENGTH_RATIO` allows.
+  ///
+  /// 5. In a short run, it is a beat unless it is both very weak and unlike the reference beats.
+  ///
+  /// 6. In a long run, the nearby waves must be alike, and either too narrow for P waves or
+  ///    followed by T waves.
   private boolean isBeat(Candidate wave, List<Candidate> nearby, LeadSamples samples) {
     Shape shape = median(nearby);
     if (shape.equivalentHertz() > NARROWER_FREQUENCY_RATIO * medianBeatShape.equivalentHertz()

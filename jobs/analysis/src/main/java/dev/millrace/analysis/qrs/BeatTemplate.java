@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 ///
 /// @param shape the median shape of the beats
 /// @param before the median shape just before the beats, where a P wave would be
-/// @param scatter the median distance of the beats from `shape`
-/// @param intervalSeconds their median RR interval, or NaN
+/// @param scatter the median difference (`Shape.distance`) between the beats and `shape`
+/// @param intervalSeconds the median time between successive beats (the RR interval), or NaN
 /// @param hasP whether the beats are fast and clearly follow a P wave
 /// @param hasSharpP whether that wave is too narrow to be the T wave of the previous beat
 record BeatTemplate(
@@ -32,7 +32,9 @@ record BeatTemplate(
   /// The interval at 100 beats per minute.
   static final double FAST_SECONDS = 0.6;
 
-  /// A ventricular run's interval and frequency are below these fractions of the normal ones.
+  /// A run of beats can be ventricular only if it is faster and wider than the normal beats. These
+  /// are the limits for its interval and its `Shape.equivalentHertz`, as fractions of the normal
+  /// values.
   private static final double VENTRICULAR_INTERVAL_RATIO = 0.92;
 
   private static final double VENTRICULAR_FREQUENCY_RATIO = 0.9;
@@ -46,7 +48,8 @@ record BeatTemplate(
 
   private static final double VERY_WIDE_HERTZ = 6.5;
 
-  /// A P wave rises by this share of the QRS amplitude within half of its width.
+  /// The peak of a P wave must be higher than the signal `P_HALF_SECONDS` before and after it.
+  /// `MIN_P_SHARE` is the minimum difference, as a fraction of the beat's amplitude.
   private static final double MIN_P_SHARE = 0.02;
 
   private static final double P_HALF_SECONDS = 0.045;
@@ -54,8 +57,9 @@ record BeatTemplate(
   /// Above 140 beats per minute, a P wave can't be told from the end of the T wave.
   private static final double FASTEST_WITH_P_SECONDS = 60.0 / 140;
 
-  /// A broad wave falls four times as far at twice the distance from its peak. A P wave has mostly
-  /// ended by then, so its ratio is lower than this.
+  /// Separates narrow P waves from broad waves. The signal's drop from the peak is measured at
+  /// `P_HALF_SECONDS` and at half that distance. A broad wave has dropped about four times as far
+  /// at the greater distance. A P wave has mostly ended by then, so its ratio is below this limit.
   private static final double MAX_P_FALL_RATIO = 3;
 
   /// Builds the template of a group of beats.

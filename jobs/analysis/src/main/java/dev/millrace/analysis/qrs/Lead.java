@@ -34,6 +34,8 @@ final class Lead {
   /// interval.
   private static final double MAX_INTERVAL_RATIO = 1.2;
 
+  /// The tolerance within which two detections count as having the same offset from their preceding
+  /// beats.
   private static final double SAME_DISTANCE_SECONDS = 0.05;
 
   /// An interval longer than this can't refute a detection in another lead, because this lead may
@@ -47,7 +49,10 @@ final class Lead {
   final PtWaveFilter waveFilter;
   private final List<Candidate> beats;
   private final double[] times;
+
+  /// The correlation of each beat with the nearby beats that resemble it most.
   private final double[] similarity;
+
   private final double[] strengths;
   private final double[] noise;
   private final double[] usualIntervals;
@@ -78,11 +83,12 @@ final class Lead {
   }
 
   /// Marks detections in this lead as spikes (artefacts) if more of the other leads refute them
-  /// than confirm them.
+  /// than confirm them. A lead confirms a detection if it has a beat at the same time, and refutes
+  /// it if `contradicts` returns true. Otherwise, that lead is undecided.
   ///
-  /// A mark is kept only if, within `SPIKE_RADIUS_SECONDS` seconds, most of the detections that the
-  /// other leads miss are refuted. Otherwise, the other leads are probably too poor there to be
-  /// trusted.
+  /// A second pass checks each mark against the detections within `SPIKE_RADIUS_SECONDS` of it. The
+  /// mark is kept only if the marked detections outnumber those on which all other leads are
+  /// undecided. If they don't, the other leads are probably too poor there to be trusted.
   void markSpikes(List<Lead> leads) {
     int[] refutedMinusUndecided = new int[noise.length];
     for (int beat = 0; beat < times.length; beat++) {
@@ -116,9 +122,13 @@ final class Lead {
     }
   }
 
-  /// Whether this lead contradicts a detection in `other`: it is quiet at that time, between clear
-  /// beats with none missing. A detection that recurs after successive beats is not refuted,
-  /// because it may be a bigeminy that this lead does not show.
+  /// Whether this lead refutes the detection that `other` made at `seconds`. It does so if its own
+  /// signal is quiet at that time, the beats on both sides are clear, and those beats are too close
+  /// together for one to have been missed.
+  ///
+  /// A detection is not refuted if `other` has another one at the same offset in the previous or
+  /// the next heartbeat cycle. That pattern may be bigeminy (an early beat after every normal beat)
+  /// that this lead does not show.
   private boolean contradicts(Lead other, double seconds) {
     int near = nearestBeat(seconds);
     if (near < 0

@@ -177,9 +177,11 @@ final class LeadChoice {
     }
   }
 
-  /// Whether a beat is an artefact. This requires that the rhythm is complete without it, that it
-  /// is not clear (see `Lead.isClear`), and that it either lies in noise or is missing from the
-  /// other low-noise leads.
+  /// Whether a beat is an artefact. All of the following must hold:
+  ///
+  /// - The rhythm is complete without the beat.
+  /// - The beat is weak, or its shape doesn't recur (`Lead.isClear` is false).
+  /// - The beat lies in noise, or most of the other low-noise leads don't show it.
   ///
   /// @param extra whether the rhythm is complete without the beat
   private boolean isArtefact(Chosen beat, boolean extra) {

@@ -13,13 +13,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Measures how much the shape of each heartbeat in a block of ECG samples deviates from the usual
-/// shape nearby. That usual shape (a [BeatTemplate]) is the median of a few *model* beats, which
-/// are chosen because they arrive on time. All leads contribute, with less weight where they are
-/// noisy.
+/// shape nearby. The beats are processed in groups of `GROUP_BEATS`. A group's usual shape (a
+/// [BeatTemplate]) is the median of a few *model* beats, which are chosen because they arrive on
+/// time. All leads contribute, with less weight where they are noisy.
 ///
-/// A long ventricular tachycardia is itself the usual shape nearby. Its beats are therefore
-/// compared with normal beats from elsewhere in the block or, failing that, from an earlier block.
-/// If there are none, rate and width decide alone. See decision 226.
+/// During a long ventricular tachycardia, the abnormal beats become the usual shape, so they
+/// wouldn't deviate from it. They are therefore compared with normal beats from elsewhere in the
+/// block or from an earlier block. If no normal beats are available, the group is classified by its
+/// rate and width alone. See decision 226.
 final class Morphology {
   /// This many successive beats are compared with the same usual shape.
   private static final int GROUP_BEATS = 32;
@@ -30,13 +31,15 @@ final class Morphology {
   /// A beat can serve as a model if its interval is at least this fraction of the usual one.
   private static final double MIN_ON_TIME_RATIO = 0.97;
 
+  /// The number of consecutive beats over which the heart rate is averaged.
   private static final int MEAN_BEATS = 6;
 
   /// A beat is not a model if the next interval is longer by this factor.
   private static final double PAUSE_RATIO = 1.2;
 
-  /// A beat has an unusual shape if its distance from the template exceeds `OTHER_DISTANCE`, and
-  /// also the following multiples of the models' scatter and of the noise.
+  /// A beat has an unusual shape if its distance from the template exceeds three limits:
+  /// `OTHER_DISTANCE`, `TIMES_SCATTER` times the scatter of the model beats, and `TIMES_NOISE`
+  /// times the lead's noise.
   private static final double OTHER_DISTANCE = BeatTemplate.MAX_SAME_KIND_DISTANCE;
 
   private static final double TIMES_SCATTER = 2.5;
@@ -73,7 +76,11 @@ final class Morphology {
   private final List<Chosen> beats;
   private final double[] intervals;
   private final double[] usualIntervals;
+
+  /// The weighted sum of each beat's deviations in all leads. Dividing it by the beat's entry in
+  /// `weights` gives the mean.
   private final double[] deviations;
+
   private final double[] weights;
   private final double[] pWaveCorrelation;
   private final BitSet inWideTachycardia = new BitSet();
@@ -90,8 +97,7 @@ final class Morphology {
 
   /// Measures the beats of a block that begins at `startSeconds`.
   ///
-  /// @param lastNormalTemplates the latest normal beat template for each lead index, which this
-  ///   call updates
+  /// @param lastNormal the latest normal beat template for each lead index, which this call updates
   static List<Qrs> measure(
       List<Lead> leads,
       List<Chosen> beats,
@@ -131,6 +137,16 @@ final class Morphology {
   /// Compares all beats with their templates in one lead, and returns the lead's latest template of
   /// a normal beat.
   ///
+  /// Each group of beats is normally compared with its own template. There are two exceptions:
+  ///
+  /// - If the group is faster and wider than a normal template and has a different shape, it is
+  ///   compared with that normal template instead. The whole block's template is tried first. If
+  ///   the group may be a wide tachycardia, the latest normal template and the block's slowest
+  ///   beats are tried next.
+  /// - If no such template is found, the group may still be judged ventricular by its rate and
+  ///   width (`byWidth`). It must then be regular, must not resemble the normal beats, and must not
+  ///   follow P waves.
+  ///
   /// @param earlier the lead's normal template from an earlier block, if any
   private @Nullable BeatTemplate compareIn(Lead lead, @Nullable BeatTemplate earlier) {
     double[] times = beats.stream().mapToDouble(beat -> secondsIn(lead, beat)).toArray();
@@ -151,7 +167,8 @@ final class Morphology {
           groupTemplate.mayBeWideTachycardia()
               ? Stream.concat(Stream.ofNullable(latest), slowest.stream()).toList()
               : List.of();
-      // A bundle branch block has the same wide shape at a normal rate.
+      // If the same shape also occurs at a normal rate, its width indicates a bundle branch block
+      // instead of a ventricular rhythm.
       boolean matchesNormalShape = normalTemplates.stream().anyMatch(groupTemplate::resembles);
       Optional<BeatTemplate> normal =
           Stream.concat(Stream.of(blockTemplate), normalTemplates.stream())
@@ -168,7 +185,8 @@ final class Morphology {
         compare(lead, i, times[i], normal.orElse(groupTemplate), byWidth);
       }
       if (byWidth || (normal.isPresent() && groupTemplate.mayBeWideTachycardia())) {
-        // The first and last beats of the run may be a minority in the adjacent groups.
+        // Mark the adjacent groups too. They may contain the first or last beats of the
+        // tachycardia, but too few of them to affect their templates.
         inWideTachycardia.set(Math.max(0, start - GROUP_BEATS), end + GROUP_BEATS);
         latest = normal.orElse(latest);
       } else if (normal.isEmpty()
@@ -228,8 +246,9 @@ final class Morphology {
         medianInterval(models));
   }
 
-  /// Returns a template of the slowest `MEAN_BEATS` consecutive beats in the block, or empty if
-  /// they don't look like normal beats.
+  /// Splits the block into runs of `MEAN_BEATS` consecutive beats, and returns a template of the
+  /// slowest run that has no poor beat. Returns empty if there is no such run, or if its beats
+  /// don't look normal.
   private Optional<BeatTemplate> slowest(Lead lead, double[] times) {
     return IntStream.range(0, times.length / MEAN_BEATS)
         .mapToObj(part -> IntStream.range(part * MEAN_BEATS, (part + 1) * MEAN_BEATS).toArray())
@@ -278,6 +297,8 @@ final class Morphology {
         : shape.distanceNear(samples, seconds, SHIFT_SECONDS);
   }
 
+  /// Builds the result for each beat. A beat in a group marked `inWideTachycardia` keeps that mark
+  /// unless its own interval is too long for a tachycardia, or a pacemaker spike precedes it.
   private List<Qrs> results(double startSeconds) {
     double[] poor = new double[beats.size()];
     Arrays.setAll(poor, i -> isPoor(beats.get(i)) ? 1 : 0);

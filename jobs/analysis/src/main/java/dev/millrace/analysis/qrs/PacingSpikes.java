@@ -15,8 +15,8 @@ final class PacingSpikes {
   private static final double HALF_WIDTH_SECONDS = 0.006;
   private static final double BEAT_SECONDS = 0.1;
 
-  /// The minimum height of a spike, as a fraction of its beat's height and as a multiple of the
-  /// noise.
+  /// A spike's bend must exceed `SHARE_OF_BEAT` times the height of its beat, and `TIMES_NOISE`
+  /// times the mean bend in the searched range.
   private static final double SHARE_OF_BEAT = 0.08;
 
   private static final double TIMES_NOISE = 6;

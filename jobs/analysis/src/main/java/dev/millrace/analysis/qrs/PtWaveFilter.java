@@ -6,30 +6,43 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Removes P and T waves that are sharp enough to be mistaken for beats from the waves detected in
-/// one ECG lead.
+/// Removes P and T waves from the waves detected in one ECG lead. These waves are sometimes sharp
+/// enough to be mistaken for beats.
 ///
-/// Such a wave, called a *companion*, accompanies successive beats at a constant distance that is
-/// too short for the heart to beat again. For example, a blunt wave 0.25 s after every beat is a T
-/// wave. A removed wave that could also be a real early beat is remembered as *doubtful*. A wave's
-/// strength and sharpness are defined in `Candidate`.
+/// Such a wave is called a *companion*. It accompanies successive beats at a constant time offset
+/// that is too short for the heart to beat again. For example, a blunt wave 0.25 s after every beat
+/// is a T wave. A removed wave that could also be a real early beat is remembered as *doubtful*.
+///
+/// A wave's *strength* measures how steep its slopes are, and its *sharpness* is its curvature
+/// divided by its strength (see `Candidate`). A *shape distance* measures how much two waves differ
+/// in form, and is 0 for equal waves.
 final class PtWaveFilter {
-  /// A real early beat that recurs comes more than this long after the normal beat, so a closer
-  /// wave may be a companion.
+  /// A wave within this time of a beat may be a companion. Real early beats that recur come later
+  /// than this after the normal beat.
   private static final double NEAR_SECONDS = 0.34;
 
-  /// A wave between `NEAR_SECONDS` and this distance from a beat can be a companion only if no T
-  /// wave follows it.
+  /// A wave that is between `NEAR_SECONDS` and this time away from a beat can be a companion only
+  /// if the wave has no T wave of its own.
   private static final double FAR_SECONDS = 0.46;
 
+  /// The time after a beat's peak at which the search for its T wave begins.
   private static final double T_FROM_SECONDS = 0.12;
+
   private static final double T_TO_SECONDS = 0.32;
+
+  /// The start of the period after a ventricular beat in which its T wave must point in the
+  /// opposite direction to the beat. The period ends at `OPPOSITE_TO_SECONDS`.
   private static final double OPPOSITE_FROM_SECONDS = 0.2;
+
   private static final double OPPOSITE_TO_SECONDS = 0.29;
+
+  /// A wave that resembles a known companion within this time is removed too, even if it has no
+  /// beat beside it.
   private static final double ALONE_SECONDS = 3;
 
-  /// A wave at least `AFTER_T_SECONDS` after a beat leaves room for that beat's T wave, which ends
-  /// `ONSET_SECONDS` before the wave.
+  /// `isComplexAfter` considers only waves that come at least `AFTER_T_SECONDS` after a beat, which
+  /// leaves time for the beat's T wave in between. The search for that T wave stops `ONSET_SECONDS`
+  /// before the wave's peak, where the wave is assumed to begin.
   private static final double AFTER_T_SECONDS = 0.3;
 
   private static final double ONSET_SECONDS = 0.08;
@@ -39,8 +52,9 @@ final class PtWaveFilter {
   /// the beat's strength.
   private static final double MAX_BACKGROUND_RATIO = 0.1;
 
-  /// Minimum heights as fractions of a beat's height: `MIN_OWN_T_HEIGHT_RATIO` for its own T wave,
-  /// and `MIN_BEAT_HEIGHT_RATIO` for a following wave to be a beat.
+  /// Minimum heights, as fractions of a beat's height. `MIN_OWN_T_HEIGHT_RATIO` is the height at
+  /// which `isComplexAfter` recognizes the beat's own T wave. `MIN_BEAT_HEIGHT_RATIO` is the height
+  /// that a later wave needs to count as another beat.
   private static final double MIN_OWN_T_HEIGHT_RATIO = 0.08;
 
   private static final double MIN_BEAT_HEIGHT_RATIO = 0.5;
@@ -50,6 +64,8 @@ final class PtWaveFilter {
 
   private static final double SIMILAR_HEIGHT_RATIO = 0.7;
 
+  /// The tolerance within which two time offsets count as equal. It also sets the step size for
+  /// scanning the signal.
   private static final double SAME_DISTANCE_SECONDS = 0.025;
 
   /// The greatest [Shape#distance] between two waves of one kind.
@@ -59,8 +75,9 @@ final class PtWaveFilter {
   /// are more similar than this.
   private static final double MIN_OTHER_SHAPE_DISTANCE = 0.2;
 
-  /// To count as the same kind of wave, two shapes must also be closer than this fraction of the
-  /// shape distance between the companion and its beat.
+  /// When `recurs` looks for repetitions of a beat or its companion, a match must be closer than
+  /// this fraction of the shape distance between the two. This keeps one from being mistaken for
+  /// the other.
   private static final double SAME_KIND_DISTANCE_RATIO = 0.7;
 
   /// A companion has at most `MAX_SHARPNESS_RATIO` times its beat's sharpness, and at most
@@ -71,8 +88,8 @@ final class PtWaveFilter {
 
   private static final int NEARBY_WAVES = 12;
 
-  /// A pairing of beat and companion recurs if at least this fraction of the similar waves nearby
-  /// have the same partner.
+  /// A pair of beat and companion counts as recurring if at least this fraction of the similar
+  /// waves nearby are paired in the same way.
   private static final double MIN_SHARE = 0.7;
 
   private static final int MIN_BEATS = 3;
@@ -128,7 +145,8 @@ final class PtWaveFilter {
         && height(wave) > MIN_BEAT_HEIGHT_RATIO * height(beat);
   }
 
-  /// Whether a wave that may be an early beat was removed after the beat at about this time.
+  /// Whether the beat at about `seconds` was followed by a doubtful wave, which was removed as a
+  /// companion but may be an early beat.
   boolean precedesPossibleEarlyBeat(double seconds) {
     return !beatsBeforeDoubtfulWaves
         .subSet(seconds - Lead.SAME_BEAT_SECONDS, seconds + Lead.SAME_BEAT_SECONDS)
@@ -147,8 +165,12 @@ final class PtWaveFilter {
                 < Math.min(MIN_OTHER_SHAPE_DISTANCE, wave.shape().distance(pair.beat)));
   }
 
-  /// Whether a wave at the place of a T wave is a ventricular beat: it is about as tall as the beat
-  /// before it, and has a broad T wave of its own, with the opposite sign.
+  /// Whether `wave` is a ventricular beat, although it lies where the T wave of `beat` would be.
+  /// There are two ways to qualify:
+  ///
+  /// - The wave is more than half as tall as `beat`, and passes `isComplexAfter`.
+  /// - The wave is about as tall as `beat`, and is followed by a broad T wave of its own that
+  ///   points in the opposite direction.
   boolean isBeatAfter(Candidate wave, Candidate beat) {
     double seconds = wave.seconds();
     double base = samples.at(seconds + T_FROM_SECONDS);
@@ -258,8 +280,12 @@ final class PtWaveFilter {
         < MIN_T_HEIGHT_RATIO * height(wave);
   }
 
-  /// Whether most waves like the one at `index` have a similar partner at the same distance,
-  /// whether or not that partner was chosen as a beat.
+  /// Whether the pairing of the wave at `index` with `partner` recurs. This finds the nearby waves
+  /// that resemble the wave at `index`, and checks that most of them have a shape like `partner` at
+  /// the same time offset. It examines the signal itself, so those shapes needn't have been
+  /// detected as beats.
+  ///
+  /// @param minPairs the minimum number of such pairs, including this one
   private boolean recurs(int index, Candidate partner, int minPairs) {
     Candidate wave = waves.get(index);
     double distance = partner.seconds() - wave.seconds();

@@ -10,23 +10,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The result of analysing one recording. The row counts always satisfy `rowsIn = kept + duplicates
-/// + rejected`.
+/// The result of analysing one medical recording, stored as `report.json`. The row counts always
+/// satisfy `rowsIn = kept + duplicates + rejected`.
+///
+/// In the nested records, a *sign* is a vital sign, such as the heart rate. A *spot check* is an
+/// isolated measurement, which doesn't show how long its value lasted. NEWS2 is the National Early
+/// Warning Score, which adds up points for seven clinical parameters.
 ///
 /// @param version the version of the report format
 /// @param file the name of the recording's main file
+/// @param template the name of the template, which tells the analysis how to read and check the
+///   recording
 /// @param failure a message in the form `what: why: what to do`; absent if the recording was
 ///   analysed
-/// @param doubts the questions that must be answered first, if they caused the failure
+/// @param doubts the open questions about the file's format, if the analysis failed because the
+///   user must answer them first
 /// @param conflicts the number of rejected rows that have the same key as a kept row but a
 ///   different value
 /// @param start the date and time of second 0 in the charts, if the recording has calendar dates
 /// @param persons sorted by name; a single unnamed person if no column identifies persons
-/// @param checks the version of the checks that the statistics were computed for; absent up to
-///   release 0.3.0
+/// @param checks the value of `CHECKS_VERSION` when the report was written; absent up to release
+///   0.3.0
 /// @param script the results of the lab's own script, if the template names one
 /// @param setAside for each person, the rejected rows that have abnormal values
-/// @param setting the template's setting; absent up to release 0.4.0
+/// @param setting where the template assumes that the recording was made, such as on a ward; absent
+///   up to release 0.4.0
 /// @param proposedTemplate a built-in template that seems to fit the recording better
 /// @param warningInfo the warnings with their codes and details; empty up to release 0.6.0
 public record Report(
@@ -97,16 +105,19 @@ public record Report(
   ///
   /// @param news2 the NEWS2 early warning scores; absent if the template asks for no score
   /// @param from the time of the first row, formatted as in the CSV files
-  /// @param seconds the time from the first row until the last value expires
+  /// @param seconds the time from the first row until the last value is no longer considered
+  ///   current
   /// @param frozen the longest period in which no vital sign changes, if that suggests a device
   ///   fault
   /// @param zeros for each vital sign that reads 0, the worst period in which it does
   /// @param together the worst period in which several vital signs score NEWS2 points
-  /// @param oxygen the highest oxygen flow in litres per minute. A concentration counts as the flow
-  ///   that would produce it
-  /// @param notes the alarm or note columns that contain text, but no critical alarm
-  /// @param alarm the cells that name a critical alarm, with the text of the first
-  /// @param supplies the numeric columns about oxygen supply, from which `oxygen` is taken
+  /// @param oxygen the highest flow of supplemental oxygen, in litres per minute. An oxygen
+  ///   concentration is converted to the flow that would produce it
+  /// @param notes the names of the alarm or note columns that contain text, but no critical alarm
+  /// @param alarm the cells that mention a critical alarm. The quoted text is that of the first
+  ///   cell that mentions an arrest or, if none does, of the first alarm
+  /// @param supplies the names of the numeric columns that record supplemental oxygen. `oxygen` is
+  ///   taken from these columns
   public record Person(
       String name,
       Map<String, Sign> signs,
@@ -146,15 +157,21 @@ public record Report(
     }
   }
 
-  /// The worst stretch in which a vital sign reads 0.
+  /// The worst period in which a vital sign reads 0. A monitor writes 0 both for a loose sensor and
+  /// for a cardiac arrest, so `context` records which is more likely.
   ///
-  /// @param allSeconds the total length of all such stretches for this sign
+  /// @param allSeconds the total length of all periods in which this vital sign reads 0
   public record Zeros(String sign, Stretch stretch, double allSeconds, Context context) {
     public static final Comparator<Zeros> WORST_LAST =
         Comparator.comparing(Zeros::context).thenComparingDouble(one -> one.stretch().seconds());
 
     /// The circumstances in which a vital sign reads 0. They are ordered by how strongly they
     /// suggest a real event rather than a loose sensor, weakest first.
+    ///
+    /// `TOO_LONG` means that the zeros last too long to be attributed to a loose sensor. The `IN_`
+    /// constants mean that the zeros are next to abnormal values of the same vital sign, and the
+    /// `BESIDE_` constants that another vital sign is abnormal or critical meanwhile.
+    /// `ONLY_SIGN_STOPS` means that the pulse reads 0 and no other sensor shows a sign of life.
     public enum Context {
       LOOSE_SENSOR,
       TOO_LONG,
@@ -172,18 +189,19 @@ public record Report(
   /// Early Warning Score).
   public record Together(Severity severity, int points, List<String> signs, Stretch stretch) {}
 
-  /// The statistics and events of one vital sign over time.
+  /// The statistics and events of one vital sign over time. To limit the size of a report, only the
+  /// first 256 vital signs of a recording, counted over all persons, are reported in full detail.
   ///
   /// @param below the number of values below the lower limit
   /// @param above the number of values above the upper limit
   /// @param trendPerHour the slope of the least-squares line
-  /// @param worstEpisodes sorted worst first. There are up to 20 for each limit, or only one after
-  ///   the first 256 signs of a recording
+  /// @param worstEpisodes sorted worst first. There are up to 20 for each limit, or only one if the
+  ///   vital sign is not among the first 256
   /// @param offScale the number of cells without a usable number that indicate an off-scale
   ///   reading, such as `LO`, or an alarm, such as `ASYSTOLE`
   /// @param oximetry present only for SpO2
   /// @param spotChecks true if most values are too far apart to tell how long they lasted
-  /// @param sparkline present only for signs that have limits and are among the first 256
+  /// @param sparkline present only if the vital sign has limits and is among the first 256
   public record Sign(
       Channel values,
       long gaps,
@@ -201,12 +219,15 @@ public record Report(
       Optional<Lapses> lapses,
       Optional<Boolean> spotChecks,
       Optional<Sparkline> sparkline) {
-    /// The time beyond the lower or the upper limit. It is 0 for spot checks.
+    /// Returns the time spent below the lower limit if `low` is true, and otherwise above the upper
+    /// limit. It is 0 for spot checks.
     public double secondsBeyond(boolean low) {
       return 60 * burden.flatMap(low ? Burden::minutesBelow : Burden::minutesAbove).orElse(0.0);
     }
 
-    /// The share of the time beyond a limit, or for spot checks the share of the readings.
+    /// Returns the share of the time spent below the lower limit if `low` is true, and otherwise
+    /// above the upper limit. Spot checks have no duration, so their share of the readings is
+    /// returned instead.
     public double shareBeyond(boolean low) {
       return secondsBeyond(low) > 0
           ? secondsBeyond(low) / burden.orElseThrow().seconds()
@@ -221,8 +242,8 @@ public record Report(
           && Episode.isLongEnoughInTotal(secondsBeyond(low), shareBeyond(low));
     }
 
-    /// Returns an episode with its severity raised to moderate, if the mild episodes beyond its
-    /// limit add up to a moderate finding.
+    /// Returns the episode with its severity raised to moderate if the mild episodes beyond the
+    /// same limit add up to a moderate finding. Otherwise, returns the episode unchanged.
     public Episode withFindingSeverity(Episode one) {
       return mildEpisodesAddUpToModerate(one.low)
           ? new Episode(
@@ -241,8 +262,10 @@ public record Report(
   ///
   /// @param gap the longest period without a usable value, if it is too long to ignore
   /// @param unreadable the cells that may be values but can't be parsed, with the text of the first
-  /// @param words the first five distinct texts that count as `offScale`
-  /// @param cutOff the last value before a gap or the end, if it is far beyond a limit
+  /// @param words up to five distinct texts, such as `LO`, from the cells that `Sign.offScale`
+  ///   counts
+  /// @param cutOff the last value before a gap or before the end of the recording, if that value is
+  ///   far beyond a limit
   public record Lapses(
       Optional<Stretch> gap,
       Optional<Quote> unreadable,
@@ -306,13 +329,16 @@ public record Report(
   /// whole percent.
   public record Bin(int percent, double seconds) {}
 
-  /// How long and how far a vital sign was beyond its limits. The statistics for a limit that the
-  /// sign does not have are absent.
+  /// How long and how far a vital sign was beyond its limits. If the vital sign has no lower or no
+  /// upper limit, the statistics for that limit are absent.
   ///
-  /// @param seconds the total time that has values
-  /// @param areaBelow in the sign's unit times minutes
-  /// @param desaturations3PerHour the rate of desaturations of 3 points or more; present only for
-  ///   an SpO2 that is measured often enough
+  /// @param seconds the total time for which the vital sign has values
+  /// @param low the lower limit
+  /// @param areaBelow the depth below the lower limit integrated over time, in the vital sign's
+  ///   unit times minutes
+  /// @param high the upper limit
+  /// @param desaturations3PerHour the rate of drops in SpO2 by 3 percentage points or more; present
+  ///   only for an SpO2 that is measured often enough
   public record Burden(
       double seconds,
       Optional<Double> low,
@@ -324,14 +350,16 @@ public record Report(
       Optional<Double> desaturations3PerHour,
       Optional<Double> desaturations4PerHour) {}
 
-  /// A summary of a person's NEWS2 early warning scores. A score is computed for each round of
-  /// observations, and is complete if the round has all seven parameters.
+  /// A summary of a person's NEWS2 early warning scores. A score is computed for each *round*,
+  /// which is a set of observations made close together in time. The score is complete if the round
+  /// has all seven parameters.
   ///
   /// @param highest the highest complete score
-  /// @param highestAtLeast the highest sum of points when incomplete scores are included
-  /// @param peak the first round with that sum
-  /// @param red for each parameter that scores three points in a charted round, the first such
-  ///   value
+  /// @param highestAtLeast the highest score when incomplete scores are included. The missing
+  ///   parameters could only have raised it
+  /// @param peak the first round that reaches `highestAtLeast`
+  /// @param red for each parameter that scores the maximum of three points in a charted round, the
+  ///   first such value
   public record Scores(
       long complete,
       long incomplete,

@@ -33,11 +33,12 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /// Groups a set of files into medical recordings, and gives each recording a unique name. A
-/// recording consists of a main file, such as a CSV table or a WFDB header, and any other files
-/// that the main file refers to. Add files or folders, then call `found`. Not thread-safe.
+/// recording consists of a main file, such as a CSV table or the header of a WFDB (PhysioNet
+/// waveform) record, and any secondary files that the main file refers to. Add files or folders,
+/// then call `list`. Not thread-safe.
 ///
-/// Each file has two paths: `place` is its full, unique path, and `path` is relative to the folder
-/// that the user selected.
+/// Each file has two paths. `fullPath`, also called `place`, is unique. `path` is relative to the
+/// folder that the user selected.
 public final class Recordings {
   /// Matches an extension and an optional compression suffix, such as `.csv` or `.csv.gz`.
   private static final Pattern FILE_EXTENSION =
@@ -46,7 +47,8 @@ public final class Recordings {
   /// The maximum number of skipped files that are opened to identify their format.
   private static final int MAX_OPENED = 100;
 
-  /// The files that may belong to no recording, keyed by their full paths.
+  /// The files that `leftOut` reports unless they turn out to belong to a recording, keyed by their
+  /// full paths.
   private final Map<String, Other> others = new TreeMap<>();
 
   private final Map<String, Candidate> candidates = new LinkedHashMap<>();
@@ -56,13 +58,14 @@ public final class Recordings {
   /// @param name the name of the folder for its result
   /// @param place the full path of the main file
   public record Found(String name, String place, List<Source> files) {
-    /// The template with the settings for this recording.
+    /// Returns `given` with its per-file settings for this recording applied.
     public Template template(Template given) {
       return given.forFile(place);
     }
 
-    /// Completes a template for this recording. This reads the first rows of a table, and reads
-    /// further only while something is undetermined.
+    /// Proposes a complete template for this recording, by inferring the settings that `given`
+    /// leaves open. This reads the first rows of a table, and reads further only while the table's
+    /// layout is undetermined. A WFDB or EDF recording keeps `given` unchanged.
     ///
     /// @throws UnreadableTableException if the recording can't be analysed
     public TemplateProposal propose(Template given, Layout.Depth depth) {
@@ -112,9 +115,12 @@ public final class Recordings {
         .toList();
   }
 
-  /// Whether an earlier analysis wrote this file. That applies to all files and charts of a folder
-  /// that has both a report and `rejects.csv`. In a folder that has a report but no `rejects.csv`,
-  /// it applies only to the report and the cohort table.
+  /// Whether an earlier analysis wrote the file at `path`. A folder that has both `report.json` and
+  /// `rejects.csv` holds the result of one recording, so all its files and charts are output. In a
+  /// folder that has `report.json` but no `rejects.csv`, only the report and the cohort table are
+  /// output.
+  ///
+  /// @param all the paths of all files that are being considered
   private static boolean isAnalysisOutput(String path, Set<String> all) {
     String folder = path.replaceFirst("(?:charts/\\d+\\.levels|[^/]*)$", "");
     return all.contains(folder + Report.FILE)
@@ -211,8 +217,10 @@ public final class Recordings {
         });
   }
 
-  /// Returns the recordings, sorted by name. If names would collide, the file extensions are kept
-  /// and, if that is not enough, so are the folders in which the paths differ.
+  /// Returns the recordings, sorted by name. A name is normally the relative path without its file
+  /// extension. If two names would collide, the extensions are kept. If the relative paths are
+  /// equal too, the name starts at the folder where the full paths diverge: `lab/a/ecg.csv` and
+  /// `lab/b/ecg.csv` are named `a/ecg.csv` and `b/ecg.csv`.
   public List<Found> list() {
     Set<String> parts = secondaryFiles();
     List<Candidate> mains =

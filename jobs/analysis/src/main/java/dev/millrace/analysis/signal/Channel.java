@@ -35,9 +35,12 @@ record Channel(String name, String unit, int samplesPerFrame, double resolution)
     return VOLTS.matcher(unit).matches() || RAW.matcher(unit).matches();
   }
 
-  /// Recovers the value that the monitor displayed, as the number with the fewest decimals within
-  /// half a step of the sample. An awkward scale may store 100 as 100.0007, which would exceed a
-  /// limit of 100.
+  /// Recovers the value that the monitor displayed from a stored sample. For example, a file's
+  /// scaling may turn 100 into 100.0007, which would exceed a limit of 100. The result is the
+  /// number with the fewest decimals that lies within half a step of the sample.
+  ///
+  /// The sample is returned unchanged if the step is a multiple of 0.001, or if no such number is
+  /// found.
   double displayedValue(double sample) {
     double thousandths = resolution * 1000;
     if (Math.abs(thousandths - Math.rint(thousandths)) > 1e-9 * thousandths) {

@@ -28,8 +28,11 @@ final class ChannelProcessor {
   private final @Nullable ChartWriter chart;
   private boolean lastBatchAllValid;
 
+  /// Creates the processor for one channel.
+  ///
   /// @param isVitalSign whether the channel is a vital sign, such as a heart rate, rather than a
-  ///   waveform. A vital sign already has a chart
+  ///   waveform. No chart is written for a vital sign, because the table analysis has already
+  ///   written one
   /// @param vitalSigns the statistics of all vital signs
   ChannelProcessor(
       Channel channel,

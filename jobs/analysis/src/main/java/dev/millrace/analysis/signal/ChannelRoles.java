@@ -19,8 +19,9 @@ import java.util.stream.IntStream;
 /// Classifies each channel of a WFDB or EDF recording as an ECG lead, a vital sign or another
 /// waveform, based on its name, unit, sampling rate and values.
 final class ChannelRoles {
-  /// If no channel is faster than this, even channels that the template doesn't know are treated as
-  /// vital signs rather than waveforms.
+  /// The highest sampling rate of a *slow* channel, also called a trend. If all channels of a
+  /// recording are slow, even those that the template doesn't list are treated as vital signs
+  /// rather than waveforms.
   static final double FASTEST_TREND_HERTZ = 10;
 
   private static final Pattern UNNAMED = Pattern.compile("(?:.*signal|sig|channel|ch|col)?\\d*");
@@ -89,9 +90,14 @@ final class ChannelRoles {
     return where(i -> hertz(i) > FASTEST_TREND_HERTZ).isEmpty();
   }
 
-  /// Returns the lead that the template names, or else the channels that are named like ECG leads,
-  /// or else those whose samples look like an ECG. As a last resort, returns the first fast channel
-  /// in millivolts that has a generic name such as `ch1`.
+  /// Returns the indexes of the ECG leads. If the template names a lead, only that name is looked
+  /// for. Otherwise, the first of these rules that finds a channel applies:
+  ///
+  /// 1. The channels that are named like ECG leads.
+  /// 2. The channels whose samples look like an ECG.
+  /// 3. The first channel in millivolts that has a generic name such as `ch1`.
+  ///
+  /// These three rules consider only channels that are sampled fast enough for beat detection.
   private List<Integer> findLeads(Consumer<String> warnings) throws IOException {
     if (template.lead().isPresent()) {
       return where(i -> normalizedName(i).equals(Column.normalizeName(template.lead().get())));
@@ -134,8 +140,9 @@ final class ChannelRoles {
     }
   }
 
-  /// Finds the channels that are vital signs. Their values are checked too, because a waveform
-  /// often has the name of the sign derived from it, such as RESP.
+  /// Returns the indexes of the channels that are vital signs. A matching name in the template is
+  /// not enough, so the values are checked too: a waveform often has the same name as the vital
+  /// sign that is derived from it, such as RESP.
   private List<Integer> findVitalSigns(List<Integer> allLeads) throws IOException {
     IntPredicate inTemplate = i -> template.column(channels.get(i).name()).isPresent();
     Preview preview = new Preview(reader, where(inTemplate.and(i -> hertz(i) > 1)));

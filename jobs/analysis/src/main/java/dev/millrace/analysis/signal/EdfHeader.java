@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
 
 /// The header of an EDF, EDF+, BDF or BDF+ file. The field that identifies the patient is not read.
 ///
+/// The header consists of these text fields, each shown with its length in bytes:
+///
 /// ```
 /// version 8, patient 80, recording 80, date 8, time 8, header bytes 8, reserved 44, records 8,
 /// seconds of a record 8, signals 4; then each of these fields for all signals: label 16,
@@ -21,8 +23,8 @@ import java.util.regex.Pattern;
 /// filter 80, samples in a record 8, reserved 32
 /// ```
 ///
-/// @param records -1 if the recorder did not write their number
-/// @param discontinuous whether it is EDF+D, in which the records may have gaps between them
+/// @param records the number of data records, or -1 if the recorder did not write it
+/// @param discontinuous whether the file is EDF+D, in which the records may have gaps between them
 /// @param sampleBytes 2 in EDF, and 3 in BDF
 record EdfHeader(
     int sampleBytes,

@@ -52,7 +52,8 @@ final class NumberRows {
   private final byte[] cachedLengths = new byte[CACHE_SLOTS];
 
   // Times increase slowly, so all but their last three digits (the "head") can usually be copied
-  // from the previous row. For example, 3600.124 and 3600.128 share the head `3600.`.
+  // from the previous row. For example, 3600.124 and 3600.128 share the head "3600.". `headFrom` is
+  // the scaled value at which the current head begins, here 3600000.
   private long headFrom;
   private int headDecimals = -1;
   private long headText;
@@ -68,15 +69,15 @@ final class NumberRows {
     return (int) Math.max(0, Math.ceil(-StrictMath.log10(resolution) - 1e-9) + 1);
   }
 
-  /// The value as [#cell] writes it.
+  /// Returns the value rounded in the same way as [#cell] rounds it.
   static double round(double value, int decimals) {
     return fits(value, decimals)
         ? Math.rint(value * SCALES[decimals]) / SCALES[decimals] + 0.0
         : value;
   }
 
-  /// Rounds all values and returns true if they are all numbers between `min` and `max`. Otherwise,
-  /// returns false and changes nothing.
+  /// If every value is a number between `min` and `max`, rounds them all in place and returns true.
+  /// Otherwise, returns false and changes nothing.
   static boolean roundAll(double[] values, int count, int decimals, double min, double max) {
     if (decimals > MAX_DECIMALS) {
       return false;
@@ -95,7 +96,8 @@ final class NumberRows {
     return true;
   }
 
-  /// Adds a number without zeros at the end of its decimals, or an empty cell for NaN.
+  /// Appends a cell with the rounded number, without trailing zeros after the decimal point. NaN
+  /// gives an empty cell.
   void cell(double value, int decimals) throws IOException {
     if (length > buffer.length - LONGEST_CELL_BYTES) {
       flush();
@@ -124,6 +126,8 @@ final class NumberRows {
     return decimals <= MAX_DECIMALS && Math.abs(value) * SCALES[decimals] < 1e15;
   }
 
+  /// Writes a fixed-point number. `scaled` is the value multiplied by 10 to the power of
+  /// `decimals`.
   private void number(long scaled, int decimals) {
     if (Math.abs(scaled) > MAX_CACHED_VALUE) {
       writeLargeNumber(scaled, decimals);

@@ -33,9 +33,11 @@ public final class SignalRedaction {
 
   private SignalRedaction() {}
 
-  /// Returns a recording's files with the EDF patient fields or the WFDB comments blanked. Returns
-  /// empty if a file is not part of the recording, or if the recording has annotations, because the
-  /// result needs their text and it may name a person.
+  /// Returns a recording's files with the EDF patient fields or the WFDB comments blanked.
+  ///
+  /// Returns empty if the recording can't be redacted. That is the case if one of the files is not
+  /// part of the recording, or if the recording has annotations. Annotation text may name a person,
+  /// but it can't be blanked because the analysis result needs it.
   ///
   /// @param files the recording's files, with the main file first
   /// @param maxRecords the maximum number of data records to search for annotations

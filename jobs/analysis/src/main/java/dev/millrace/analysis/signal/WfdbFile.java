@@ -6,10 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Reads the samples of one WFDB signal file sequentially, and converts them to physical units. A
-/// file interleaves several signals in frames, each of which covers one sampling period. A signal
-/// with a skew starts that many frames into the file, so each instance reads only the signals that
-/// have the same skew.
+/// Reads the samples of one WFDB signal file sequentially, and converts them to physical units.
+///
+/// A file interleaves several signals in *frames*, each of which covers one sampling period. A
+/// signal's *skew* is the number of frames by which its first sample is delayed in the file. Each
+/// instance reads only signals that have the same skew.
 final class WfdbFile {
   private final Source source;
   private final Signal[] signals;
@@ -56,8 +57,10 @@ final class WfdbFile {
     return input.damaged();
   }
 
-  /// Prepares to read `frames` frames, and skips those that precede the recording's first frame
-  /// because of skew.
+  /// Prepares to read `frames` stored frames. If the signals have a skew, this method skips that
+  /// many frames, because they precede the start of the recording.
+  ///
+  /// @param scratch a frame buffer that receives the skipped samples
   void begin(long frames, double[] scratch) {
     framesLeft = frames;
     int skew = 0;

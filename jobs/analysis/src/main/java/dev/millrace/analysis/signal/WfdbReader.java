@@ -139,8 +139,11 @@ final class WfdbReader implements SignalReader {
     }
   }
 
-  /// Delivers `count` frames from the files to `frames`. Returns false if the receiver wanted no
-  /// more before the end.
+  /// Delivers `count` frames from the files to `frames`, in batches. Returns false if the receiver
+  /// asked to stop before the end.
+  ///
+  /// If every channel has one sample per frame and every file supports it (`plain`), a batch is
+  /// read column by column. Otherwise, it is read one frame at a time.
   private boolean deliverFrames(
       WfdbFile[] files, long first, long count, double[] frame, Frames frames) throws IOException {
     boolean plain =
@@ -196,6 +199,9 @@ final class WfdbReader implements SignalReader {
     }
   }
 
+  /// Opens the signal files of a segment. A signal's skew is the number of frames in the file
+  /// before its first sample. A `WfdbFile` reads only signals with the same skew, so a file is
+  /// opened once for each skew, and the offset -1 tells it to skip a signal.
   private List<WfdbFile> open(WfdbHeader segment) {
     List<Signal> signals = segment.signals();
     List<Key> keys = keys(signals);
@@ -233,8 +239,9 @@ final class WfdbReader implements SignalReader {
       Signal signal = segment.signals().get(i);
       double resolution = 1 / Math.abs(signal.gain());
       Channel existing = channels.get(keys.get(i));
-      // A layout segment only declares a signal, often without a gain, so take the unit from the
-      // first segment that has samples.
+      // A record may begin with a layout segment, which declares the signals but stores no samples
+      // (format `NONE`) and often gives no gain. The unit is therefore taken from the first segment
+      // that has samples.
       boolean first = signal.format() != WfdbFormat.NONE && channelsWithSamples.add(keys.get(i));
       if (first && signal.unit().equals(Channel.ADC_UNIT)) {
         warnings.accept(

@@ -20,6 +20,10 @@ import java.util.stream.DoubleStream;
 /// Parses the cells of one field (a vital sign or other value in a table), and checks them against
 /// the field's valid range and its codes for "missing" and "no signal". Each result is appended to
 /// a `Cells` list with a state that says whether the value can be used. Thread-safe.
+///
+/// A column has two ranges: `min` and `max` bound the possible values, and the limits `low` and
+/// `high` bound the normal ones. Its `news2` property says which input of the NEWS2 early warning
+/// score it provides, and is used here to recognize temperature and oxygen columns.
 final class CellReader {
   private static final Pattern OFF_SCALE =
       Pattern.compile("(?i)lo|low|hi|high|over|under|ovr|ovf|[<>]+|(?:over|under) ?range");
@@ -50,7 +54,9 @@ final class CellReader {
   private final boolean oxygen;
   private final OxygenUnit oxygenUnit;
 
-  // The range and the excluded codes that `isOrdinary` tests, multiplied by `EvenRows.SCALE`.
+  // The range that `isOrdinary` accepts, and the "missing" and "no signal" codes that it rejects,
+  // all multiplied by `EvenRows.SCALE`. If the field's values must be rescaled, the range is empty,
+  // so that no value is ordinary.
   private final long lowestOrdinary;
   private final long highestOrdinary;
   private final long[] codes;
@@ -108,8 +114,10 @@ final class CellReader {
     return index;
   }
 
-  /// Whether a scaled integer from [EvenRows] is positive and can be kept unchanged, without a
-  /// warning.
+  /// Whether a value can take the fast path into an [EvenRows] block: it is positive and can be
+  /// kept unchanged, without a warning.
+  ///
+  /// @param scaled the value multiplied by `EvenRows.SCALE`
   boolean isOrdinary(long scaled) {
     for (long code : codes) {
       if (scaled == code) {
@@ -209,7 +217,7 @@ final class CellReader {
 
   /// Reads a bound such as `<70`, and stores its number as an inferred value. A bound that doesn't
   /// show whether a limit was crossed, such as `<95` with a lower limit of 90, is marked as off the
-  /// scale instead.
+  /// scale instead. The bound's `side` is negative for `<` and positive for `>`.
   private void readBound(Quantity.Bound bound, String text, Cells into) {
     double value = field.scale().apply(bound.value());
     double limit =

@@ -34,16 +34,22 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
   private final boolean rowsAreSamples;
   private final boolean writesCleaned;
   private final CleanedTable cleaned;
+
+  /// The number of rows that each person has in `cleaned.csv`. It is null unless the template has
+  /// an analysis script, which runs once per person on that person's rows.
   private final @Nullable Map<String, Long> rowsByPerson;
+
   private final OrderedWork<byte[]> writing;
   private final OrderedWork<Integer> computing;
 
-  /// Holds, for each field, the values that mean a loose sensor only when another sensor is loose
-  /// too.
+  /// The values that a monitor writes for a loose sensor, indexed by field. If such a value is also
+  /// a possible reading, it may still be present at this stage. It is then dropped only if one of
+  /// the column's `noSignalWith` columns has no signal at the same moment.
   private final double[][] looseSensorCodes;
 
-  /// The rows of the current block. An entry that carries `EvenRows` stands only for those
-  /// following rows. The row that precedes them has an entry of its own.
+  /// The entries of the current block. An entry is either a single row, or a group of evenly spaced
+  /// rows (`EvenRows`). A group is attached to a copy of the row that precedes it, but that row
+  /// also has its own entry and must not be counted twice.
   private List<Reading> rows = new ArrayList<>();
 
   private List<Moments> moments = new ArrayList<>();

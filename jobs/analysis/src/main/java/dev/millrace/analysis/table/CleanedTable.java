@@ -16,9 +16,10 @@ import java.util.StringJoiner;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Formats the rows of `cleaned.csv`, the normalized copy of an analysed table. The input either
-/// has one column per field, or has one row per measurement, in which case the row's measurement is
-/// called its item. Thread-safe.
+/// Formats the rows of `cleaned.csv`, the normalized copy of an analysed table. Thread-safe.
+///
+/// A *wide* input table has one column per field. Any other table has one row per measurement, and
+/// the kind of measurement in a row, such as heart rate, is called the row's *item*.
 final class CleanedTable {
   private static final int MAX_NUMBER_BYTES = 12;
 
@@ -52,8 +53,9 @@ final class CleanedTable {
     csv.endRow();
   }
 
-  /// Formats entries that represent `count` rows in total. If an entry carries a block of
-  /// `EvenRows`, only that block is written, because the entry's own row is listed separately.
+  /// Formats entries that represent `count` rows in total. An entry is either a single row, or a
+  /// block of evenly spaced rows (`EvenRows`) attached to the row that precedes it. In the second
+  /// case only the block is written, because the preceding row also has its own entry.
   byte[] format(List<Reading> rows, int count) throws IOException {
     var bytes = new ByteArrayOutputStream(48 * count);
     var csv = new CsvWriter(bytes);

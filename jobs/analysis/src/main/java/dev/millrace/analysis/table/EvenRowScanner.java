@@ -15,14 +15,18 @@ import org.jspecify.annotations.Nullable;
 /// validated, it reads the following rows straight from their text into a compact `EvenRows` block.
 /// It continues as long as the rows are evenly spaced in time, have the same labels and empty
 /// cells, and contain only valid numbers. Any other row is left to [RowReader]. Not thread-safe.
+///
+/// Times are handled as *stamps*, which `TimeParser` produces: microseconds shifted left by one
+/// bit, with the low bit set if the text has a UTC offset. An even difference between two stamps
+/// therefore means that both or neither have an offset, and half of it is the difference in
+/// microseconds.
 final class EvenRowScanner {
   /// The length of `2027-03-14 08:00:00`.
   private static final int ISO_CHARS = 19;
 
   private static final int MAX_NUMBER_CHARS = 8;
 
-  /// The number of stamp units in a second. A stamp is a time as `TimeParser` encodes it:
-  /// microseconds, shifted left by one bit.
+  /// The difference between two stamps that are one second apart.
   private static final long STAMPS_PER_SECOND = 2_000_000;
 
   private final TimeParser parser;
@@ -32,14 +36,17 @@ final class EvenRowScanner {
   /// The reader of each column that has exactly one field.
   private final @Nullable CellReader[] readers;
 
-  /// The text that each column must repeat, or null for a number or the time.
+  /// The text that every row of the block must have in each column. It is null for the time column
+  /// and for columns that hold a number.
   private final @Nullable String[] constants;
 
   private char separator;
   private int[] values = new int[256];
   private int size;
 
-  // Within one minute of ISO 8601 times, only the seconds need to be parsed.
+  // A cache for ISO 8601 times: the text of the latest minute without its seconds, and the stamp at
+  // which that minute starts. For further times in the same minute, only the seconds need to be
+  // parsed.
   private @Nullable String minutePrefix;
   private long minuteStamp;
   private long stamp;

@@ -30,13 +30,17 @@ import org.jspecify.annotations.Nullable;
 /// Parses the rows of a table and validates them against the template (the analysis settings),
 /// doing only the checks that don't depend on other rows. Thread-safe.
 ///
+/// Each row belongs to a *series*, which is identified by its labels: the cells of its person and
+/// key columns. In a table with one row per measurement, the channel (the measurement's name, such
+/// as `HR`) is a label too. A *wide* table has one column per vital sign instead.
+///
 /// As a fast path, [EvenRowScanner] reads a sequence of evenly spaced rows as one block.
 final class RowReader {
   private static final int MAX_CHARS = 200_000;
   private static final int MAX_GUESSES = 32;
 
-  /// After this many consecutive failures of the fast path, it is tried on only one row in this
-  /// many.
+  /// After 16 consecutive failures of the fast path, it is tried on only every 16th row, until it
+  /// succeeds again.
   private static final int SCAN_BACKOFF = 16;
 
   /// The result of reading a row.
@@ -214,8 +218,9 @@ final class RowReader {
     return cells;
   }
 
-  /// Returns the possible interpretations of a rejected row, whose extra or missing cells may be at
-  /// any position.
+  /// Returns the possible interpretations of a rejected row. If the row has too many or too few
+  /// cells, the position of the mistake is unknown. Each interpretation tries one position, and
+  /// removes the extra cells or inserts empty ones there.
   List<RejectedRowInspector.Guess> guesses(Table.Row row) {
     List<String> written = Objects.requireNonNullElse(row.cells(), row.line().cells());
     int surplus = written.size() - header.names().size();
@@ -241,6 +246,8 @@ final class RowReader {
     return guesses;
   }
 
+  /// Whether a row can reuse `series` because its labels are the same. Always false in a table with
+  /// one row per measurement, because the channel isn't compared here.
   private boolean isSameSeries(Reading.Series series, List<String> texts) {
     for (int i = 0; i < labelColumns.length; i++) {
       if (!PlainCells.cellEquals(texts, labelColumns[i], series.labels().get(i))) {

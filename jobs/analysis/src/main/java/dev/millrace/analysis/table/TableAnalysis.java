@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
 /// Analyses a recording that is a table, such as a CSV file. It detects what the columns mean,
 /// validates and sorts the rows, removes duplicates, and passes the rows to the algorithms for
 /// waveforms, heartbeat intervals and vital signs.
+///
+/// There are two passes. `read` parses the rows in parallel and adds them to an external sort.
+/// `analyse` then takes them in sorted order. If a header later in the file adds columns
+/// (`Table.MoreColumns`), the first pass starts again with all the columns.
 public final class TableAnalysis {
   private static final long SORT_BYTES = 8 << 20;
   private static final int BLOCK_CHARS = 1 << 17;
@@ -46,13 +50,21 @@ public final class TableAnalysis {
   private final Timing timing;
   private final Output output;
   private final Findings findings;
+
+  /// What to do when two rows are the same measurement but have different values: keep the first
+  /// (the default), keep the last, or fail.
   private final Template.Conflict conflict;
+
   private final RowChangeLog changeLog;
   private final RowReader reader;
   private final TimeReader timeReader;
   private final ClockSteps clockSteps;
   private ExternalSort sort;
+
+  /// The earliest time of any valid row, in microseconds. It is `Long.MAX_VALUE` if there has been
+  /// no valid row.
   private long earliest = Long.MAX_VALUE;
+
   private @Nullable String firstPerson;
   private boolean severalPersons;
   private long lastLine;
@@ -60,7 +72,8 @@ public final class TableAnalysis {
   /// The last valid row, in file order.
   private @Nullable Reading previous;
 
-  /// The number of steps between consecutive rows that are not gaps, and their total length.
+  /// `evenSteps` counts the intervals between consecutive rows that are not gaps, and `evenMicros`
+  /// is their total length. They are used to refine the sampling rate.
   private long evenSteps;
 
   private long evenMicros;
@@ -120,8 +133,10 @@ public final class TableAnalysis {
         SORT_BYTES);
   }
 
-  /// Whether rows with the same time are successive samples, because the clock is coarser than the
-  /// sampling rate.
+  /// Whether rows with the same time are successive samples instead of duplicates, as happens when
+  /// the clock is coarser than the sampling rate. This is assumed for waveforms and for RR
+  /// intervals (the times between heartbeats). With the default conflict setting, it is also
+  /// assumed if more than half of the timestamps are shared by rows with different values.
   private boolean samplesShareTimestamps() {
     return layout.hasWaveformRate()
         || rrIntervalField().isPresent()
@@ -210,6 +225,10 @@ public final class TableAnalysis {
 
   /// Resolves a row's time and converts the row to a [Reading]. Returns null if the row is rejected
   /// because its time is invalid.
+  ///
+  /// The row's `stamp` is its time as `TimeParser` encodes it: microseconds shifted left by one
+  /// bit, so adding a microsecond adds 2 to a stamp. In a table without times (`Basis.ROWS`), the
+  /// time comes from counting rows instead. Empty rows aren't counted, so they cause a warning.
   private @Nullable Reading accept(RowReader.Valid row) throws IOException {
     long micros = timeReader.read(row.stamp(), row.series(), row.line());
     if (micros == DateText.NONE) {
@@ -243,6 +262,9 @@ public final class TableAnalysis {
     return reading;
   }
 
+  /// Counts the interval between two consecutive rows towards the sampling rate. If the interval is
+  /// a gap, or the time doesn't advance, checks instead whether the rows may belong to different
+  /// persons.
   private void recordStep(Reading before, Reading row) {
     long step = row.micros() - before.micros();
     if (step > 0 && !timing.sampling().isGap(step, timing.sampling().stepMicros(), 1)) {
@@ -298,9 +320,9 @@ public final class TableAnalysis {
     }
   }
 
-  /// If the recording's clock was set back, sorts the rows again so that the sections before and
-  /// after the change stay separate. This is skipped if the template prefers later rows or forbids
-  /// conflicts, because it has then already defined what repeated times mean.
+  /// If the recording's clock was set back, sorts the rows again so that the sections (*stretches*)
+  /// before and after the change stay separate. This is skipped if the template prefers later rows
+  /// or forbids conflicts, because the template has then already defined what repeated times mean.
   private void separateClockResets() throws IOException {
     if (conflict == Template.Conflict.FIRST
         && clockSteps.detectClockChanges(sort, changeLog, timeReader.writer())) {
@@ -311,7 +333,8 @@ public final class TableAnalysis {
   }
 
   /// Removes duplicates from the sorted rows, writes the rest to `cleaned`, and runs the algorithms
-  /// on them. Returns the number of kept rows that are damaged.
+  /// on them. Returns the number of kept rows that are damaged, because they have something other
+  /// than a number where a number is expected.
   private long clean(OutputStream cleaned) throws IOException {
     try (var kept =
         new CleanedRowSink(

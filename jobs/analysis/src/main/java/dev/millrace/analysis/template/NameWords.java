@@ -130,13 +130,16 @@ public record NameWords(Set<Term> terms, boolean understood) {
     return new NameWords(resolved, understood && !has(Term.VENTILATOR, Term.SITE));
   }
 
-  /// Splits a string into known words and digits, preferring longer words, and adds their terms.
-  /// Returns false if that is not possible.
+  /// Splits a string into known words and digits, preferring longer words, and adds their terms to
+  /// `terms`. Returns false if that is not possible.
+  ///
+  /// A word of one letter is accepted in only two places: at the end of a string that is not
+  /// exactly three characters long, and in a two-character string that ends with a digit.
   private static boolean segment(String written, Set<Term> terms) {
     String text = written.toLowerCase(Locale.ROOT);
     int length = text.length();
-    // Dynamic programming: ends[i] is the end of a word starting at i after which the rest can also
-    // be split, or 0.
+    // Dynamic programming: if the text from position i can be split, ends[i] is the end of its
+    // first word. Otherwise it is 0.
     int[] ends = new int[length];
     for (int from = length - 1; from >= 0; from--) {
       for (int to = Math.min(length, from + LONGEST_WORD); to > from && ends[from] == 0; to--) {

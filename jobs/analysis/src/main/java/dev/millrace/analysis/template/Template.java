@@ -31,10 +31,10 @@ public record Template(
     Optional<Double> maxDamaged,
     Optional<List<FileAnswer>> files) {
 
-  /// The answer that says a table has no person column, or that a column is not a vital sign.
+  /// The answer that means that a table has no person column, or that a column is not a vital sign.
   public static final String NONE = "none";
 
-  /// The `clock.rate` of a list of the intervals between beats.
+  /// The value of `clock.rate` for a table that lists the intervals between heartbeats.
   public static final String BEATS = "beats";
 
   /// Which column holds the time of a row, and how it is written.

@@ -81,8 +81,10 @@ public final class TemplateJson {
     return parse(new String(RecordJson.bytes(fields), UTF_8));
   }
 
-  /// Returns the template's columns, changed so that the file column `name` is read as the given
-  /// vital sign. If `sign` is `none`, it is read as a plain number.
+  /// Returns the template's columns, changed so that the file's column `name` is read as the vital
+  /// sign `sign`. To do this, `name` becomes an alias of that sign's column, and is removed as an
+  /// alias from all other columns. Another column that is itself called `name` is dropped. If
+  /// `sign` is `none`, the file's column is read as a plain number.
   private static List<Column> withMeaning(Template template, String name, String sign) {
     String folded = Column.normalizeName(name);
     Optional<Column> found =

@@ -102,8 +102,9 @@ public final class Units {
     return canonical(AROUND_TIME_UNIT.matcher(written).replaceAll("")).map(OF_TIME::get);
   }
 
-  /// Returns the length in seconds of a unit such as `s/256`, which is a fraction of a second that
-  /// [#ofTime] doesn't know.
+  /// Returns the length in seconds of a clock tick such as `s/256` or `10 ms`. Returns empty for a
+  /// plain unit that [#ofTime] recognizes, for a tick of one second or more, and for any other
+  /// text.
   public static Optional<Double> tickSeconds(String written) {
     String text =
         AROUND_TIME_UNIT

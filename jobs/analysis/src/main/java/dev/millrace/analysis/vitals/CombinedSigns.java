@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 final class CombinedSigns {
   private static final long SECOND = 1_000_000;
 
-  /// How long a value keeps counting toward the score: 15 minutes, the same as a round of
-  /// observations in `News2Table`.
+  /// How long a value keeps counting toward the score. `News2Table` allows the same 15 minutes for
+  /// one set of observations.
   private static final long MAX_VALUE_AGE_MICROS = 900 * SECOND;
 
   /// The highest value in the lookup tables, in tenths. No parameter has a band that begins above
@@ -46,14 +46,20 @@ final class CombinedSigns {
   private final long[] triggerDurationMicros = new long[TRIGGERS.size()];
   private final long[] triggerStartMicros = new long[TRIGGERS.size()];
 
-  /// The sum of `points`. It is an upper bound for the score, which ignores old values and counts
-  /// only the worst column of each parameter.
+  /// The sum of `points`. The real score is never higher, because it leaves out expired values and
+  /// counts only the worst column of each parameter.
   private int total;
 
   private long lastMicros;
   private long stepMicros;
+
+  /// The number of rows processed for the current person.
   private int moments;
+
+  /// The index in `TRIGGERS` of the most severe trigger reached so far, or -1 if none has been
+  /// reached.
   private int worstTrigger = -1;
+
   private long worstFromMicros;
   private long worstMicros;
   private List<String> worstSigns = List.of();
@@ -73,8 +79,8 @@ final class CombinedSigns {
     this.valueMicros = new long[bands.length];
   }
 
-  /// Builds the lookup table for a column. If the template has wider limits than the standard one,
-  /// values within those limits score no points.
+  /// Builds the lookup table for a column. If the analysis template gives the column wider limits
+  /// than the standard template does, values within those limits score no points.
   private static byte[] bands(Column column, SignTables tables) {
     if (!tables.news2() || column.news2().isEmpty() || !column.hasLimits()) {
       return new byte[0];
@@ -140,7 +146,8 @@ final class CombinedSigns {
   /// Adds a range of rows. If none of them can reach a trigger, only the last two need to be
   /// processed.
   ///
-  /// @param rise the sum of [#maxPointsIncrease] over their columns
+  /// @param rise the most that these rows could add to the score: the sum of [#maxPointsIncrease]
+  ///   over their columns
   void addAll(EvenRows rows, int from, int to, int rise) {
     boolean staysBelowTriggers =
         triggerDurationMicros[0] == 0 && total + rise < TRIGGERS.getFirst().points;
@@ -158,6 +165,9 @@ final class CombinedSigns {
     return triggerDurationMicros[0] >= EpisodeZeros.MIN_ABNORMAL_MICROS;
   }
 
+  /// Adds `micros` to the duration of each trigger that the current score reaches, and resets the
+  /// other durations. Also updates the worst period, which is the longest one at the most severe
+  /// trigger.
   private void extendTriggerDurations(long micros) {
     int score = score();
     for (int i = 0; i < triggerDurationMicros.length; i++) {

@@ -47,12 +47,19 @@ final class DataGaps {
   private final boolean intermittent;
   private final boolean hasLimits;
   private final boolean temperature;
+
+  /// Gaps up to this length are not reported. It is the configured gap length if there is one, and
+  /// otherwise 0, except for recordings of daily life.
   private final double allowedMicros;
+
   private final Map<String, Report.Quote> offScaleTexts = new LinkedHashMap<>();
   private Optional<Report.Quote> unreadable = Optional.empty();
   private Optional<Report.Point> abnormalValueBeforeGap = Optional.empty();
   private Span longestGap = Span.NONE;
   private Span longestStep = Span.NONE;
+
+  /// The number of consecutive intervals of at most `MONITORED_STEP`. Once it reaches
+  /// `MONITORED_STEPS`, it stays there, and the sign counts as continuously monitored.
   private int shortSteps;
 
   DataGaps(SignTables tables, Column column, boolean intermittent) {
@@ -99,8 +106,11 @@ final class DataGaps {
     }
   }
 
-  /// Records the last value before a period without values. The value is reported if it would reach
-  /// a `Threshold` by persisting through that period, of which at most five minutes count.
+  /// Records the last value before a period without values. The value is assumed to have persisted
+  /// for that period, up to five minutes. It is reported if that would be long enough to reach a
+  /// severity `Threshold`.
+  ///
+  /// @param unseenMicros the length of the period without values
   void addValueBeforeGap(long micros, double value, long unseenMicros) {
     if (abnormalValueBeforeGap.isEmpty()
         && Threshold.isReached(
@@ -122,11 +132,13 @@ final class DataGaps {
     }
   }
 
-  /// Returns what was found, or empty if there is nothing to report.
+  /// Returns the gaps and unusable cells that were found, or empty if there is nothing to report.
+  /// If a continuously monitored sign has no gap, an interval longer than `MAX_MONITORED_INTERVAL`
+  /// is reported as one.
   ///
   /// @param lastMicros the time of the person's last row
-  /// @param detailed whether to include full lists. To limit its size, a report has them only for
-  ///   its first vital signs
+  /// @param detailed whether to list up to `MAX_OFF_SCALE_TEXTS` off-scale texts, instead of only
+  ///   the first. To limit its size, a report has full lists only for its first vital signs
   Optional<Report.Lapses> finish(long lastMicros, boolean detailed) {
     boolean slowed = shortSteps == MONITORED_STEPS && longestStep.length() > MAX_MONITORED_INTERVAL;
     Span longest = slowed && longestGap.length() == 0 ? longestStep : longestGap;

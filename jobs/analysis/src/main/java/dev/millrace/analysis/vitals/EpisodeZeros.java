@@ -20,8 +20,8 @@ final class EpisodeZeros {
   private final List<Threshold> thresholds;
   private final Timeline timeline;
 
-  /// Holds, for each threshold, the total duration of the zeros in all runs whose values went
-  /// beyond that threshold.
+  /// Holds, for each severity threshold, the total duration of the zeros in the runs that were
+  /// beyond that threshold for at least `MIN_ABNORMAL_MICROS`.
   private final long[] addedMicros;
 
   private long totalZeroMicros;
@@ -44,8 +44,11 @@ final class EpisodeZeros {
     }
   }
 
-  /// Ends a run. `seenMicros` is how long its values were beyond the limit, and `beyondMicros` how
-  /// long they were beyond each threshold.
+  /// Ends a run, and calculates the severity that it would have if its zeros had been abnormal
+  /// values too.
+  ///
+  /// @param seenMicros how long the run's real values were beyond the limit
+  /// @param beyondMicros how long they were beyond each severity threshold
   void endRun(long seenMicros, long[] beyondMicros) {
     if (zeroMicrosInRun > 0 && seenMicros >= MIN_ABNORMAL_MICROS) {
       totalZeroMicros += zeroMicrosInRun;

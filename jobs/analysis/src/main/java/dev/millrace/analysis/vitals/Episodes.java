@@ -10,16 +10,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// Tracks the episodes of one vital sign, which are runs of values beyond one of its limits. It
-/// writes each episode to the results, sums their time and area, and keeps the worst ones. An
-/// episode's severity comes from its `Threshold`s, each of which combines a level with a minimum
-/// duration. Not thread-safe.
+/// Tracks the periods in which one vital sign is beyond its lower or its upper limit. It writes
+/// each such *episode* to the results, sums their durations and areas, and keeps the worst ones.
+/// The *area* is the distance beyond the limit multiplied by the time in minutes. Not thread-safe.
+///
+/// An episode ends at a gap in the data, or at a value within the limit. A *run* ends only at a
+/// value within the limit, so it can contain several episodes.
+///
+/// An episode's severity comes from the sign's `Threshold`s. Each combines a level with a minimum
+/// duration, such as an SpO2 below 80% for 60 seconds. That duration is measured over the whole
+/// run.
 final class Episodes {
   private static final double MINUTE_MICROS = 60e6;
   private static final int MAX_KEPT = 20;
 
-  /// Brief episodes are no longer mild once their total time beyond a threshold reaches this
-  /// multiple of that threshold's duration.
+  /// Many brief episodes can add up. Once their total time beyond a threshold reaches this multiple
+  /// of the threshold's minimum duration, further episodes beyond it are rated at least moderate.
   private static final int TOTAL_DURATION_FACTOR = 5;
 
   private final SignTables tables;
@@ -32,14 +38,14 @@ final class Episodes {
   /// The limit, or NaN if the sign has none.
   private final double limit;
 
-  /// Whether `limit` comes from the template, as opposed to `nearlyBelow`. Only episodes beyond a
-  /// template's limit are written to the results.
+  /// Whether `limit` comes from the analysis template. It is false for an instance created by
+  /// `nearlyBelow`, whose episodes are not written to the results.
   private final boolean isTemplateLimit;
 
   private final List<Threshold> thresholds;
 
-  /// How long the values have been beyond each threshold since they crossed the limit. A gap does
-  /// not reset this.
+  /// Holds, for each threshold, how long the values of the current run have been beyond it. A gap
+  /// does not reset this.
   private final long[] beyondMicros;
 
   /// Holds, for each threshold, how long the values of the whole series were beyond it.
@@ -53,9 +59,16 @@ final class Episodes {
   private double allArea;
 
   private boolean inRun;
+
+  /// How long the values of the current run have been beyond the limit, excluding gaps and zero
+  /// readings.
   private long seenMicros;
+
   private boolean unknownLength;
+
+  /// The number of values in the current episode, or 0 if no episode is in progress.
   private long count;
+
   private long fromMicros;
   private long toMicros;
   private long episodeMicros;
@@ -94,8 +107,9 @@ final class Episodes {
     return new Episodes(tables, person, column, 1, column.high(), true);
   }
 
-  /// Tracks the runs below a threshold that is still within the lower limit. For example, an SpO2
-  /// of 91 already scores three points on the NEWS2 early warning score.
+  /// Tracks values that are not below the template's lower limit, but are below a severity
+  /// threshold. The highest such threshold serves as the limit. For example, an SpO2 of 91 already
+  /// scores three points on the NEWS2 early warning score.
   static Episodes nearlyBelow(SignTables tables, String person, Column column) {
     Optional<Double> level =
         Threshold.of(column, -1, tables).stream()
@@ -125,8 +139,12 @@ final class Episodes {
     return side * (value - limit) > 0;
   }
 
-  /// Returns the first row in `from..to` that is on the other side of the limit from the values so
-  /// far. Returns `from` if the pending value `held` has already crossed it.
+  /// Returns the first row in `from..to` whose value crosses the limit in either direction, or `to`
+  /// if there is none.
+  ///
+  /// @param held the value just before these rows, which the caller has not added yet. If it
+  ///   already crosses the limit, the result is `from`
+  /// @param index the position of this sign's column in `rows`
   int firstCrossingRow(double held, EvenRows rows, int index, int from, int to) {
     if (isBeyond(held) != inRun) {
       return from;
@@ -220,7 +238,7 @@ final class Episodes {
     }
   }
 
-  /// Ends the current run, if there is one.
+  /// Ends the current episode, if there is one. This doesn't end the run.
   void end() throws IOException {
     if (count == 0) {
       return;
@@ -269,7 +287,7 @@ final class Episodes {
     }
   }
 
-  /// The worst runs, the worst one first.
+  /// Returns the worst episodes, starting with the worst.
   List<Report.Episode> worst() {
     return worst;
   }

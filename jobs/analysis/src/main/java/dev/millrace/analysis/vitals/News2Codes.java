@@ -68,10 +68,13 @@ public final class News2Codes {
     return found.find() ? Double.parseDouble(found.group(1).replace(',', '.')) : Double.NaN;
   }
 
-  /// Returns the unit of the first amount of oxygen in a text. An explicit `l` or `%` decides it,
-  /// and an amount of at most 1 for a nasal cannula is in litres. Otherwise the column's unit
-  /// applies, with one exception: in a column that doesn't hold flows, a number above 1 next to
-  /// other text, as in `mask 5`, could still be a flow, so its unit is unknown.
+  /// Returns the unit of the first amount of oxygen in a text. The first rule that applies decides:
+  ///
+  /// 1. An amount with an `l`, or an amount of at most 1 for a nasal cannula, is in litres.
+  /// 2. An amount with `%` is a concentration.
+  /// 3. If the column doesn't hold flows, a number above 1 next to other text has an unknown unit.
+  ///    For example, `mask 5` could still be a flow.
+  /// 4. Otherwise, the column's unit applies.
   static OxygenUnit unitOf(String text, OxygenUnit columnUnit) {
     Matcher found = AMOUNT.matcher(text.toLowerCase(Locale.ROOT));
     if (!found.find()) {

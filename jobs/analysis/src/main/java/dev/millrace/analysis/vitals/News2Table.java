@@ -182,9 +182,9 @@ final class News2Table {
             !roundParameters.contains(parameter)
                 && Math.abs(roundMicros - valueMicros.getOrDefault(parameter, roundMicros))
                     > ROUND_MICROS);
-    // A small round is written only if it has a parameter that the previous round lacked.
-    // Otherwise, a monitor's few vital signs would be scored over and over together with one old
-    // value.
+    // A round with few parameters of its own is written only if one of them was missing from the
+    // previous round. Otherwise, each new reading from a monitor would be scored again with the
+    // same old manual entry.
     boolean written =
         values.size() >= MIN_PARAMETERS_TO_WRITE
             && (roundParameters.size() >= MIN_PARAMETERS_TO_WRITE

@@ -9,11 +9,17 @@ import java.util.function.DoubleFunction;
 /// counts as the flow that would produce it through a nasal cannula, at 4 percentage points per
 /// litre. Not thread-safe.
 ///
-/// A number from 0.21 to 1 without a unit may be a flow or a fraction. Flowmeters have steps of a
-/// quarter litre, so any other value in that range shows that all of them are fractions. Otherwise,
-/// they are flows if the person has another flow, or if the only such value is 1, which can also
-/// mean "yes". A number from 18 to 20 without a unit is a flow, unless the person also has readings
-/// of 21, which come from a sensor in room air.
+/// A number from 0.21 to 1 without a unit may be a flow, or a concentration written as a fraction.
+/// All such numbers of one person are interpreted in the same way, by the first rule that applies:
+///
+/// 1. If any of them is not a multiple of 0.25, they are fractions, because flowmeters have steps
+///    of a quarter litre.
+/// 2. If the person has another reading that is clearly a flow, they are flows.
+/// 3. If all of them are 1, which can also mean "yes", they are flows.
+/// 4. Otherwise, they are fractions.
+///
+/// A number from 18 to 20 without a unit is a flow, unless the person also has readings of 21. In
+/// that case, the numbers are percentages from a sensor in room air.
 final class OxygenSupply {
   private static final double AIR = 0.21;
   private static final double MAX_UNITLESS_FLOW = 20;

@@ -18,10 +18,14 @@ final class RepeatedSpotChecks {
   private boolean isDiary;
   private int repeats;
 
-  /// Decides whether the series is a diary, based on the first intervals between its readings. A
-  /// diary has at least two long intervals, which separate the sittings and outnumber those of
-  /// medium length. It also has a plausible number of brief intervals for repeats, most of which
-  /// are too long to come from a monitor.
+  /// Decides whether the series is a diary, based on the first intervals between its readings. An
+  /// interval is *brief* if it could lie within a sitting, and *long* if it could separate two
+  /// sittings. A diary meets all of these conditions:
+  ///
+  /// - It has at least two long intervals, and they outnumber the intervals of medium length.
+  /// - It has at least one brief interval for every four long ones, and at most `MAX_REPEATS` per
+  ///   sitting on average.
+  /// - Most brief intervals are too long to come from a monitor.
   void detect(long[] stepMicros) {
     long briefIntervals =
         LongStream.of(stepMicros).filter(step -> step <= MAX_REPEAT_MICROS).count();

@@ -7,11 +7,12 @@ import dev.millrace.client.operation.CohortOperations.Severity;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds the longest time in which a heart rate or respiratory rate never comes down to a resting
+/// Finds the longest period in which a heart rate or respiratory rate never comes down to a resting
 /// level. Not thread-safe.
 ///
-/// The limits for daily life allow for exercise, but exercise ends. Rest is judged by half-hour
-/// means, so that one false low reading doesn't count as rest.
+/// The limits for daily life are high enough to allow for exercise. Exercise doesn't last for many
+/// hours, however, so a rate that stays raised for that long is reported even if it is within the
+/// limits. Rest is judged by half-hour means, so that one false low reading doesn't count as rest.
 final class RestingRate {
   private static final long HOUR_MICROS = 3_600_000_000L;
   private static final long WINDOW_MICROS = HOUR_MICROS / 2;

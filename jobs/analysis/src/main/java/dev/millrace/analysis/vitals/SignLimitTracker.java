@@ -11,21 +11,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Measures how long and how far one vital sign was beyond its limits (its "burden"), along with
-/// its extremes and observed time. An episode is a run of values beyond a limit. Not thread-safe.
+/// its extremes and observed time. It also finds the *episodes*, which are runs of values beyond a
+/// limit. Not thread-safe.
 ///
-/// Each value is assumed to last until the next one or, before a gap, for one usual interval. A
-/// value therefore stays pending until its duration is known. Values with the same time share that
-/// duration.
+/// Each value is assumed to last until the next value. The last value before a gap is assumed to
+/// last for the sign's usual interval. A value therefore stays pending until its duration is known.
+/// Values with the same time divide that duration equally.
 final class SignLimitTracker {
-  /// A value that is further than this from the next one is a spot check, which says nothing about
-  /// the time between them.
+  /// If the next value comes more than this long after a value, the earlier one is a *spot check*:
+  /// an isolated measurement that says nothing about the time until the next.
   static final long SPOT_CHECK_INTERVAL_MICROS = 90 * 60_000_000L;
 
   private final Extremes sparklineExtremes = new Extremes();
   private final Column column;
   private final Timeline timeline;
   private final Episodes below;
+
+  /// Tracks values that are within the lower limit but already below a severity threshold, such as
+  /// an SpO2 of 91%.
   private final Episodes nearlyBelow;
+
   private final Episodes above;
   private final RestingRate[] resting;
   private final @Nullable Oximetry oximetry;
@@ -68,6 +73,8 @@ final class SignLimitTracker {
 
   /// Returns the exclusive end of the range of rows, starting at `from`, in which neither limit is
   /// crossed in either direction. That range can be added in bulk with `addAll`.
+  ///
+  /// @param index the position of this sign among the fields of `rows`
   int endOfRangeWithoutCrossing(EvenRows rows, int index, int from, int to) {
     return pendingCount != 1 || rows.stepMicros() > SPOT_CHECK_INTERVAL_MICROS
         ? from
@@ -174,10 +181,11 @@ final class SignLimitTracker {
     pendingCount = 0;
   }
 
-  /// Returns the statistics of the vital sign. Call this after its series has ended.
+  /// Returns the statistics of the vital sign. Call this after its series has ended. Durations
+  /// beyond the limits are omitted if spot checks account for more than half of the observed time.
   ///
-  /// @param detailed whether to include full lists. To limit its size, a report has them only for
-  ///   its first vital signs
+  /// @param detailed whether to include the extremes and the full list of worst episodes. To limit
+  ///   its size, a report includes these only for the first vital signs in it
   Report.Sign statistics(
       Report.Channel values,
       long gaps,

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 /// Analyses the time series of one vital sign of one person: its gaps, per-window statistics,
 /// episodes (periods outside the normal range), trend and chart. Not thread-safe.
 ///
-/// The first 256 cells determine whether the vital sign is sparse, meaning that it is measured less
-/// often than the table has rows. An empty cell counts as a missing value only if the vital sign is
-/// not sparse and the surrounding cells are more than one and a half intervals apart.
+/// A *step* is the time between two successive cells, and the *usual interval* is the median of the
+/// last five steps. A cell that arrives more than one and a half intervals after the previous one
+/// is *late*. It is buffered until the next five cells are known, because it may be the start of a
+/// slower measurement schedule.
 ///
-/// The usual interval between measurements is the median of the last five intervals. A cell that
-/// arrives more than one and a half intervals after the previous one is *late*. It is buffered
-/// until the next five cells are known, because it may be the start of a slower measurement
-/// schedule.
+/// The first 256 cells determine whether the vital sign is *sparse*, meaning that it is measured
+/// less often than the table has rows. Empty cells count as missing values only if the vital sign
+/// is not sparse and the next non-empty cell is late.
 final class SignSeries {
   private static final int NEARBY_STEPS = 5;
 
@@ -40,7 +40,11 @@ final class SignSeries {
   private final SignLimitTracker limitTracker;
   private final DataGaps dataGaps;
   private final Trend trend = new Trend();
+
+  /// Recognizes a *diary*: manual measurements taken in groups, such as two cuff readings every
+  /// morning. The short steps within a group are *repeats*, and don't affect the usual interval.
   private final RepeatedSpotChecks spotChecks = new RepeatedSpotChecks();
+
   private final List<Sample> buffered = new ArrayList<>();
   private final long[] steps = new long[NEARBY_STEPS];
 
@@ -69,10 +73,14 @@ final class SignSeries {
   private int newZeros;
   private long zerosInGap;
 
-  /// A non-empty cell. Its value is NaN if it is missing or was dropped.
+  /// A non-empty cell. Its value is NaN if it holds a code for a missing value, or if its value was
+  /// dropped as invalid.
   ///
-  /// @param afterPlaceholders whether cells without a value were skipped before this one
-  /// @param zeros the number of dropped zeros among this cell and the skipped ones
+  /// @param emptyBefore the number of empty cells between the previous sample and this one
+  /// @param afterPlaceholders whether placeholder cells (see `intermittent`) were skipped before
+  ///   this one
+  /// @param zeros the number of zeros that were dropped as "no signal", counting this cell and the
+  ///   skipped placeholders
   private record Sample(
       long micros,
       double value,
@@ -116,9 +124,10 @@ final class SignSeries {
 
   /// Adds a cell.
   ///
-  /// @param moment the position of this time among all of the person's times, counting from 1. A
-  ///   jump in it shows how many rows had no cell for this sign. Always 0 in a table that has no
-  ///   empty cells
+  /// @param moment the number of this row among the person's rows, counting from 1. If it rises by
+  ///   more than 1 between calls, the rows in between had an empty cell for this sign. It is always
+  ///   0 in a table with one row per measurement, which has no empty cells
+  /// @param index the position of this sign's cell in `cells`
   void add(long moment, long micros, Cells cells, int index) throws IOException {
     double value = cells.value(index);
     Cells.State state = cells.state(index);
@@ -321,6 +330,8 @@ final class SignSeries {
     lastValueMicros = NONE;
   }
 
+  /// Counts empty cells as missing values and notes when the missing data began. Does nothing for a
+  /// sparse sign, whose empty cells are expected.
   private void countEmpty(long cells, boolean skippedPlaceholders) {
     if ((cells > 0 || skippedPlaceholders) && !sparse) {
       counter.countMissing(cells);
@@ -330,8 +341,12 @@ final class SignSeries {
     }
   }
 
-  /// Handles a possible gap that ends at `toMicros`, and records it if it is long enough. A gap
-  /// lasts from the time when a value was due until the next value.
+  /// Handles a possible gap that ends at `toMicros`. A gap lasts from the time when a value was due
+  /// until the next value.
+  ///
+  /// If the template sets `gapSeconds`, a gap is recorded when the values are further apart than
+  /// that. Otherwise it is recorded when a value was missing, or when the values are more than
+  /// `GAP_INTERVALS` usual intervals apart.
   private void endGap(long toMicros) throws IOException {
     boolean absent = missingSinceMicros != NONE;
     long due = lastValueMicros == NONE ? toMicros : lastValueMicros + intervalMicros;
@@ -371,10 +386,10 @@ final class SignSeries {
 
   /// Ends the series and returns its statistics.
   ///
-  /// @param moments the number of the person's last moment, counted as in `add`
+  /// @param moments the number of the person's last row, counted like `moment` in `add`
   /// @param lastMicros the time of the person's last row
-  /// @param detailed whether to include full lists. The report has space for them only for its
-  ///   first vital signs
+  /// @param detailed whether to include the extremes and the full lists of episodes and gaps. To
+  ///   limit its size, a report includes these only for the first vital signs in it
   Report.Sign finish(long moments, long lastMicros, boolean detailed) throws IOException {
     processBuffered(0);
     zerosInGap += newZeros;
@@ -401,7 +416,8 @@ final class SignSeries {
         detailed);
   }
 
-  /// Returns the zeros that may hide a worse episode than was seen, after [#finish].
+  /// Returns the worst period of zeros that were dropped as "no signal" and may hide a more severe
+  /// episode than was observed. Call this after [#finish].
   Optional<Report.Zeros> finishZeros() {
     return limitTracker.finishZeros();
   }

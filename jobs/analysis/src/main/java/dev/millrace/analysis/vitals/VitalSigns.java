@@ -46,10 +46,19 @@ public final class VitalSigns implements Algorithm {
   private final Output output;
   private final Findings findings;
   private final SignTables tables;
+
+  /// Writes `grid.csv`, which resamples the signs to a regular time step.
   private final Grid grid;
+
   private final ColumnSlice slice = new ColumnSlice();
+
+  /// Finds the periods in which several signs together reach a trigger level of the NEWS2 early
+  /// warning score.
   private final CombinedSigns combined;
+
+  /// Scans alarm, note and oxygen supply columns.
   private final ChartedTexts texts;
+
   private final @Nullable News2Table news2;
 
   /// The series of each field, or null if the current person has had no cell for that field yet.
@@ -65,7 +74,11 @@ public final class VitalSigns implements Algorithm {
   private long lastMicros;
   private long latestMicros;
   private long elapsedMicros;
+
+  /// The number of sections in the current person's recording. A new section begins each time the
+  /// clock goes backwards.
   private int clockSections;
+
   private int seriesCount;
   private int chartCount;
 
@@ -143,9 +156,10 @@ public final class VitalSigns implements Algorithm {
     }
   }
 
-  /// Adds the rows column by column wherever that gives the same result as adding them one at a
-  /// time. The signs share their output files, so any row that causes a window, gap or episode to
-  /// be written is added as a single moment.
+  /// Adds a block of evenly spaced rows for the person called `name`. The rows are added in bulk,
+  /// column by column, wherever that gives the same result as adding them one at a time. The signs
+  /// share their output files, so any row that causes a window, gap or episode to be written is
+  /// added on its own.
   @Override
   public void addAll(String name, EvenRows rows) throws IOException {
     for (int from = 0, count = rows.count(); from < count; ) {

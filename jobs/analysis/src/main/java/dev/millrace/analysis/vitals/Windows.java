@@ -44,7 +44,8 @@ final class Windows {
     values[count++] = value;
   }
 
-  /// Returns the first row from `from` on that doesn't fit into the current window.
+  /// Returns the index of the first row, at or after `from`, that is beyond the current window or
+  /// wouldn't fit in the buffer.
   int endOfWindow(EvenRows rows, int from) {
     return Math.min(
         from + values.length - count, rows.countBefore((windowIndex + 1) * tables.windowMicros()));

@@ -13,15 +13,17 @@ import org.jspecify.annotations.Nullable;
 /// Distinguishes a loose sensor from a cardiac arrest for one person, since a monitor writes 0 for
 /// both. Not thread-safe.
 ///
-/// A loose sensor is brief, and the patient's other values are the same before, during and after
-/// it. See `docs/design/analysis.md`.
+/// When a sensor is loose, the zeros are brief, and the patient's other values are the same before,
+/// during and after them. This class therefore watches the other sensors while one reads 0, and
+/// `classify` judges each period of zeros when it ends. A sensor is *alive* if it has a recent
+/// reading that is not 0. See `docs/design/analysis.md`.
 final class ZeroReadings {
   private static final long SECOND = 1_000_000;
   private static final long MINUTE = 60 * SECOND;
   private static final long NONE = Long.MIN_VALUE;
 
-  /// The longest period of zeros that may be attributed to a loose sensor. `MAX_LOOSE_PROBE_MICROS`
-  /// applies instead to an oximeter's probe.
+  /// The longest period of zeros that may be attributed to a loose sensor. For an oximeter's probe,
+  /// the limit is `MAX_LOOSE_PROBE_MICROS` instead.
   private static final long MAX_LOOSE_MICROS = 210 * SECOND;
 
   private static final long MAX_LOOSE_PROBE_MICROS = 330 * SECOND;
@@ -48,7 +50,15 @@ final class ZeroReadings {
     boolean continuous;
     Optional<Report.Zeros> worst = Optional.empty();
 
-    // The following fields describe the latest period of zeros, which may have brief interruptions.
+    // The following fields describe the latest period of zeros, which may have brief interruptions:
+    // zeros that resume by `resumeByMicros` continue the same period.
+    //
+    // - `followsValues`: at least two successive non-zero values came just before the zeros.
+    // - `worsened`: a vital sign was failing around the zeros. `critical`: it was also abnormal.
+    // - `noSignOfLife`: breathing or blood pressure stopped together with the pulse, or breathing
+    //   stopped together with SpO2.
+    // - `probeOff`: SpO2 dropped to 0 together with this pulse, as when an oximeter comes off.
+    // - `noBackupSensor`: at some point, no other sensor for the same vital sign was alive.
     long fromMicros;
     long resumeByMicros = NONE;
     boolean followsValues;
@@ -67,6 +77,7 @@ final class ZeroReadings {
       this.parameter = column.news2().orElseThrow();
     }
 
+    /// Whether the sensor currently reads 0, in which case `zeroMicros` is when it began to.
     boolean isZero() {
       return zeroMicros != NONE;
     }
@@ -93,8 +104,8 @@ final class ZeroReadings {
       otherVitalSignAbnormalMicros = 0;
     }
 
-    /// Records whether a vital sign is failing around these zeros. A single value between zeros is
-    /// ignored as noise from a loose lead.
+    /// Records whether `sensor`'s vital sign is failing around this sensor's zeros. A single value
+    /// between zeros is ignored as noise from a loose lead.
     void noteFailureOf(Sensor sensor) {
       if (!critical && sensor.valuesInARow > 1 && sensor.isFailing()) {
         worsened = true;
@@ -323,8 +334,9 @@ final class ZeroReadings {
         : Report.Zeros.Context.LOOSE_SENSOR;
   }
 
-  /// Whether a sensor should give values all the time. A cuff and the oximeter of a watch do not. A
-  /// respiration of 0 is judged as a value unless another sign is 0 too.
+  /// Whether a sensor should give values all the time. A blood pressure cuff and the oximeter of a
+  /// watch do not. Respiration is excluded too: its zeros are treated as real values, and matter
+  /// here only when another sign also reads 0.
   private boolean shouldReportContinuously(Sensor sensor) {
     return sensor.parameter == Column.Parameter.PULSE
         || (sensor.parameter != Column.Parameter.RESPIRATION
@@ -332,8 +344,10 @@ final class ZeroReadings {
             && tables.setting() != Template.Setting.DAILY_LIFE);
   }
 
-  /// Returns how long zeros may be attributed to a loose sensor. People take off an oximeter, and
-  /// outside a ward any sensor, before they stop the recording.
+  /// Returns how long zeros may last and still be attributed to a loose sensor. The limit is only a
+  /// minute if the blood pressure stopped too, or if a ward recording ends with no pulse and no
+  /// SpO2. That second rule doesn't apply to an oximeter or outside a ward, because there people
+  /// take off the sensor before they stop the recording.
   private long looseMicros(Sensor sensor, boolean atEndOfRecording) {
     if (sensor.pressureStopped) {
       return MINUTE;

@@ -178,8 +178,11 @@ final class EachInputs {
     return names.contains(ObjectRef.current(bucket, key));
   }
 
-  /// Whether an earlier job's input falls within this request's folders or prefixes, but is no
-  /// longer among its inputs.
+  /// Whether an input of an earlier job has disappeared: it lies within this request's folders or
+  /// prefixes, but is not among this request's inputs.
+  ///
+  /// @param localFolders the folders on the user's machine from which this request's inputs were
+  ///   uploaded
   boolean isNoLongerInput(ObjectRef earlier, List<KeySelection> localFolders) {
     return localPath(earlier)
         .map(path ->

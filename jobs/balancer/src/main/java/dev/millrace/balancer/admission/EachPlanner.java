@@ -31,12 +31,15 @@ import java.util.stream.Collectors;
 
 /// Plans an `--each` request, which produces a separate output for each input file. It compares the
 /// inputs with the stored outputs, to decide which inputs need computing and which outputs are
-/// orphans whose input is gone. It changes nothing. Thread-safe. See decision 51.
+/// *orphans*, whose input is gone. It changes nothing. Thread-safe. See decision 51.
 ///
-/// An input is skipped if its output is up to date. That means that a single job with the same
-/// program and owner wrote the output to this location from the same versions, that all the
-/// output's files are current and readable, and that no other job of the owner has left files for
-/// this input.
+/// An *output set* (`OutputSet`) consists of the files that one earlier job wrote for one input. An
+/// input is skipped if its output is up to date, which requires all of the following:
+///
+/// - A job with the same program and owner wrote the output to this location, from the same input
+///   versions.
+/// - All of the output's files are still current and readable.
+/// - No other job of the owner has left files for this input.
 public final class EachPlanner {
   private final Catalog catalog;
   private final Supplier<LostChunks> knownLosses;
@@ -50,9 +53,9 @@ public final class EachPlanner {
 
   /// The work needed for a request.
   ///
-  /// @param validated the job for the inputs that must be computed
-  /// @param reuse the reuse mode of that job
-  /// @param pruned the files to delete first
+  /// @param validated the request, reduced to the inputs that must be computed
+  /// @param reuse whether the job for those inputs may reuse a recorded result
+  /// @param pruned the files of orphaned outputs, which `--prune` deletes before the job runs
   /// @param notes messages for the user
   public record Plan(
       ValidatedRequest validated,
@@ -100,13 +103,15 @@ public final class EachPlanner {
     }
     inputsByOutput.keySet().removeAll(upToDate);
     replacementNote(validated, inputsByOutput, stored.sets()).ifPresent(notes::add);
-    // Reusing a recorded result would only add its files to the existing ones, not replace them.
+    // If the job has to replace an existing output folder, it must compute afresh. Reusing a
+    // recorded result would only add its files to the existing ones, not replace them.
     boolean replacesSets =
         stored.sets().stream()
             .anyMatch(set ->
                 inputsByOutput.containsKey(set.path()) && (outputsAreFolders || set.isFolder()));
     earlierNote(stored.sets(), upToDate).ifPresent(notes::add);
-    // For a local folder, the command line reports the orphaned local files itself.
+    // Outputs in the `INPUTS` bucket are destined for a local folder. In that case the command line
+    // reports the orphaned local files itself.
     if (!orphans.isEmpty() && !validated.bucket().equals(BucketName.INPUTS)) {
       notes.add(
           EachNames.orphanNote(orphans.stream().map(OutputSet::path).distinct().toList(), prune));
@@ -250,8 +255,10 @@ public final class EachPlanner {
     return folder.completeSets(matching).map(OutputSet::path).collect(Collectors.toSet());
   }
 
-  /// Whether an earlier job ran an equivalent program, and its outputs may be reused. Only jobs
-  /// that were given a result key (the digest under which a result is recorded for reuse) qualify.
+  /// Whether an earlier job ran an equivalent program, and its outputs may be reused. Programs are
+  /// equivalent if `ResultKey.kin` gives the same digest for both. A job that ran without reuse
+  /// does not qualify: its provenance has no `result`, the digest under which a result is recorded
+  /// for reuse.
   private boolean isReusableFor(JobInfo job, ValidatedRequest validated) {
     return job.provenance()
             .filter(from -> from.result().isPresent())

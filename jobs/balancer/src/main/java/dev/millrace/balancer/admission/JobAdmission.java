@@ -40,10 +40,13 @@ import java.util.stream.Stream;
 
 /// Validates a job request and turns it into a job that can be run. Thread-safe.
 ///
-/// This takes two calls. `validate` validates the request and resolves its inputs to exact
+/// Admission has two phases. `validate` checks the request and resolves its inputs to exact
 /// versions, which is enough to look for a reusable earlier result. `admit` then collects what is
-/// needed to plan the job, such as the input sizes. Each input has a label, the name under which
-/// the program sees it, and a `Call` is the program bound to its arguments.
+/// needed to plan the job, such as the input sizes.
+///
+/// An input's *label* is the name under which the program sees it. A `Call` is a program bound to
+/// its arguments, and its `combine()` is `Combine.Files` if the job writes a folder of files
+/// instead of a single result. A *step* is a command that an external workflow engine submitted.
 public final class JobAdmission {
   static final int MAX_INPUTS = 100_000;
 
@@ -198,6 +201,8 @@ public final class JobAdmission {
         request.owner());
   }
 
+  /// Rejects a `callGroup` in a request that can't support one. A call group identifies the Python
+  /// executor whose calls the job runs.
   private static void checkCallGroup(JobRequest request) {
     Program program = request.program();
     boolean fits =
@@ -213,6 +218,8 @@ public final class JobAdmission {
     }
   }
 
+  /// Checks a `--rows` request, whose inputs are rows of parameters instead of files. Each label
+  /// holds one row, and the row's columns become environment variables.
   private static void checkRows(JobRequest request) {
     ParameterRows.checkCount(request.labels().size());
     if (!request.prefixes().isEmpty()) {
@@ -229,6 +236,8 @@ public final class JobAdmission {
     }
   }
 
+  /// Resolves the named inputs and the prefixes to exact versions, in the requested order.
+  /// `prefix.before()` is the index of the named input that the prefix's files precede.
   private InputParts resolveInputs(JobRequest request, Call call, InputVersionCache versionCache) {
     List<InputParts.Part> parts = new ArrayList<>();
     int from = 0;
@@ -352,7 +361,8 @@ public final class JobAdmission {
     }
   }
 
-  /// Returns the output key, without the trailing `/` of a folder prefix.
+  /// Returns the requested output key. If the job writes a folder of files, the key's trailing `/`
+  /// is removed.
   private static Optional<ObjectKey> outputKey(JobRequest request, Call call) {
     if (!(call.combine() instanceof Combine.Files)) {
       return request.outputKey();

@@ -32,6 +32,9 @@ import java.util.concurrent.Future;
 /// A worker can't run users' shell commands until its sandbox has passed a self-test. Tests start
 /// when the first such job is submitted, and from then on each worker that joins is tested.
 /// External ("foreign") workers, which connect through a gateway, are never tested.
+///
+/// A worker reports the outcome in its offer: `Equipment.sandbox()` is empty until the test has
+/// run, and `Equipment.sandboxLevel()` is present once the test has passed.
 final class KnownWorkers implements Workers.Listener {
   private static final Program ANY_COMMAND =
       new Program.Executable("true", Program.Cut.LINES, Optional.empty(), false, List.of());
@@ -109,7 +112,8 @@ final class KnownWorkers implements Workers.Listener {
         .toList();
   }
 
-  /// The usable sandboxes. The result of a test may arrive before the offer that reports it.
+  /// Returns the sandboxes that have passed their self-test. Both offers and completed tests are
+  /// consulted, because a test's result may arrive before the offer that reports it.
   synchronized List<TestedSandbox> sandboxes() {
     List<TestedSandbox> found = new ArrayList<>();
     for (KnownWorker knownWorker : all()) {
@@ -151,8 +155,9 @@ final class KnownWorkers implements Workers.Listener {
                     () -> probe(knownWorker.worker(), SandboxLevel.FULL), TEST_EXECUTOR));
   }
 
-  /// Finds the strongest level, from `level` down, at which a worker accepts a command. A worker of
-  /// release 0.5 ignores the level, so only the full level can be detected for it.
+  /// Finds the strongest sandbox level at which a worker accepts a command, starting with `level`
+  /// and then trying each weaker one. A worker of release 0.5 ignores the requested level, so only
+  /// the full level can be detected for it.
   private static TestedSandbox probe(Worker worker, SandboxLevel level) {
     JobOptions options = JobOptions.USUAL.withSandbox(Optional.of(new JobSandbox(level, true)));
     try {

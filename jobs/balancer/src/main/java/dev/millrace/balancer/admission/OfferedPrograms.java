@@ -36,9 +36,13 @@ import org.slf4j.LoggerFactory;
 /// Determines which programs jobs can use, based on the offers (advertised capacity and
 /// capabilities) of the live workers. Thread-safe. See decision 37.
 ///
-/// The balancer plans shell commands and its built-in instructions itself. It accepts these even if
-/// there is no worker, and the job then waits for one. For any other instruction, such as one from
-/// a plug-in, it asks a worker that has the instruction to describe it. External ("foreign")
+/// A program is either a shell command or an *instruction*, which is built in or comes from a
+/// plug-in. A program's digest identifies its version. A `Call` is a program bound to its
+/// arguments.
+///
+/// The balancer (job scheduler) plans shell commands and its built-in instructions itself. It
+/// accepts these even if there is no worker, and the job then waits for one. For any other
+/// instruction, it asks a worker that has the instruction to describe it. External ("foreign")
 /// workers, which connect through a gateway, don't count toward the capacity for commands.
 public final class OfferedPrograms implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OfferedPrograms.class);
@@ -87,8 +91,9 @@ public final class OfferedPrograms implements AutoCloseable {
     };
   }
 
-  /// Prepares the program of a resumed job. The returned digest differs from `digest` if only other
-  /// versions of the program remain.
+  /// Prepares the program of a resumed job. If the program's original version has been replaced by
+  /// another, this method prepares the other version, and the returned digest differs from
+  /// `digest`.
   ///
   /// @param digest the program's digest when the job started
   /// @throws MillraceException UNAVAILABLE while no worker can describe the program, since such a
@@ -180,6 +185,8 @@ public final class OfferedPrograms implements AutoCloseable {
     }
   }
 
+  /// Whether some worker can, or may turn out to be able to, run images of this architecture. An
+  /// empty `sandbox()` means that the worker's sandbox has not been tested yet.
   private boolean mayRunImages(String architecture) {
     List<Equipment> all =
         offers().stream().filter(offer -> !offer.foreign()).map(WorkerOffer::equipment).toList();
@@ -201,7 +208,8 @@ public final class OfferedPrograms implements AutoCloseable {
   /// Returns the sandbox levels of the live workers, running self-tests if necessary. The result is
   /// empty if a job has to wait for a worker.
   ///
-  /// @param sufficient whether a level makes it unnecessary to wait for further self-tests
+  /// @param sufficient tests whether a level is good enough for the caller. Once such a level is
+  ///   known, this method stops waiting for the remaining self-tests
   /// @throws MillraceException SANDBOX_INCOMPLETE if no worker's sandbox can be used
   SortedSet<SandboxLevel> sandboxLevels(Predicate<SandboxLevel> sufficient) {
     if (!inCluster) {

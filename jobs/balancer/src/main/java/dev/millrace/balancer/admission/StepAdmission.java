@@ -138,8 +138,11 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
         .toList();
   }
 
-  /// Guesses the largest input. The candidates are the single bound files, the files that the
-  /// command line mentions and the client's hints, or else a sample of the bound folders.
+  /// Guesses the largest file that the step will read. The candidates are the files that are bound
+  /// individually, the files that the command line mentions, and the files in `hints`. If none of
+  /// them is usable and at least `MIN_PLACED_BYTES` large, the bound folders are sampled instead.
+  ///
+  /// @param hints the files that the client listed as inputs in its request
   private Optional<ObjectRef> largestInput(
       Step step, List<StoredVersion> bound, List<ObjectRef> hints) {
     Stream<StoredVersion> mentioned =
@@ -188,7 +191,8 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
         Failures.USER_ERRORS, () -> JobSources.input(catalog, current(bucket, key)));
   }
 
-  /// The largest of the first files in each bound folder.
+  /// Samples each bound folder by listing its first `SAMPLED_FILES` files, and returns the largest
+  /// file of each sample.
   private Stream<StoredVersion> sample(Step step) {
     return lookUp(
             step.binds().stream().filter(Step.Bind::isFolder).limit(SAMPLED_FOLDERS),
@@ -205,8 +209,10 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
         .flatMap(Optional::stream);
   }
 
-  /// Replaces [Step#ANY_MEMORY] with the memory that goes with the step's cores on the worker that
-  /// has the least memory per core, so that steps can use all cores of every worker.
+  /// Replaces [Step#ANY_MEMORY], which means that the step asked for no particular amount, with a
+  /// real memory limit. The limit is the step's cores multiplied by the memory per core of the
+  /// worker that has the least, so that steps can use all cores of every worker. For example, if
+  /// that worker has 8 cores and 16 GiB, a step with 2 cores gets 4 GiB.
   private TaskLimits withResolvedMemory(TaskLimits limits) {
     if (limits.memoryBytes() != Step.ANY_MEMORY) {
       return limits;

@@ -37,11 +37,13 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Reads the output folder of an `--each` job (a job that produces a separate output for each
-/// input), to find the outputs that the same owner's earlier `--each` jobs wrote there. The files
-/// that one job wrote for one input form an [OutputSet].
+/// input), to find the outputs that the same owner's earlier `--each` jobs wrote there. The output
+/// for one input is either a single file or a folder of files. The files that one job wrote for one
+/// input form an [OutputSet].
 ///
-/// Every version records the job that wrote it, and every job records its inputs. One listing and
-/// one lookup per earlier job are therefore enough to find the outputs of each input. Thread-safe.
+/// Every file version records the job that wrote it, and every job records its inputs. One listing
+/// and one lookup per earlier job are therefore enough to find the outputs of each input.
+/// Thread-safe.
 ///
 /// @param key the folder's key, without the trailing `/`
 public record OutputFolder(
@@ -63,7 +65,10 @@ public record OutputFolder(
   public record Contents(
       List<OutputSet> sets, List<String> foreignFiles, Set<String> markedFolders) {}
 
-  /// An earlier job, and its files that were found so far.
+  /// An earlier job, and those of its files that the listing has found so far.
+  ///
+  /// @param sources the job's inputs, keyed by the path of their output
+  /// @param files the files found, keyed by the path of the output that they belong to
   private record Writer(
       JobInfo job, Map<String, InputGroup> sources, Map<String, List<ObjectRef>> files) {
     boolean addIfOwnOutput(String path, ObjectRef file) {
@@ -87,10 +92,11 @@ public record OutputFolder(
     }
   }
 
-  /// Lists the folder.
+  /// Lists the folder, and groups its files into output sets.
   ///
-  /// @param outputs the paths of the requested outputs
-  /// @param includeOtherPaths whether to include output sets with other paths
+  /// @param outputs the paths of the requested outputs, relative to this folder
+  /// @param includeOtherPaths whether to also return the output sets whose paths are not in
+  ///   `outputs`
   /// @param skipped selects the keys to ignore
   public Contents read(
       Set<String> outputs, boolean includeOtherPaths, Predicate<ObjectKey> skipped) {
@@ -139,7 +145,10 @@ public record OutputFolder(
         : outputs.stream().filter(path -> outputs.stream().filter(path::startsWith).count() == 1);
   }
 
-  /// Returns the sets that still contain every file that was written for their input.
+  /// Returns the sets that still contain every file that was written for their input. A set is
+  /// known to be complete if it is a single file, or if all of its job's files were found.
+  /// Otherwise, its size is compared with the file count that is stored in the metadata of its
+  /// first file.
   public Stream<OutputSet> completeSets(List<OutputSet> sets) {
     Predicate<OutputSet> knownComplete = set -> set.allJobFilesFound() || !set.isFolder();
     return Stream.concat(
@@ -170,6 +179,9 @@ public record OutputFolder(
     return EachNames.outputOf(path(file), outputs, true).isPresent();
   }
 
+  /// Looks up the jobs that wrote `files`, and adds them to `writers`. All version ids from one job
+  /// have the same *family* (see `JobVersions.family`), so only one file per family is looked up.
+  /// The family is also the key of `writers`.
   private void findWriters(List<Listed> files, Map<Id128, Writer> writers) {
     Map<Id128, ObjectRef> samples = new HashMap<>();
     files.stream()

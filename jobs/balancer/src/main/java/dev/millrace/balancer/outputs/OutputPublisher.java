@@ -71,7 +71,9 @@ public final class OutputPublisher {
     this.ids = ids;
   }
 
-  /// Commits all outputs of a job, and marks the job as ended.
+  /// Commits all outputs of a job, and marks the job as ended. A job that has a `callGroup` runs
+  /// function calls for an executor of the Python package, and its files are handled by
+  /// `CallOutputs`.
   public Job publish(JobSpec spec, PublishFiles publishCommand) {
     if (!spec.program().settings().callGroup().isEmpty()) {
       return publishCalls(spec, publishCommand);
@@ -156,6 +158,9 @@ public final class OutputPublisher {
     return locks.get(Math.floorMod(Objects.hash(spec.outputBucket(), spec.outputKey()), LOCKS));
   }
 
+  /// Returns, for each input whose label passes `finished`, the files to add and the earlier files
+  /// to remove. A file is never removed if it is one of the job's inputs, or if a new file has the
+  /// same key.
   private Collection<Change> changes(
       JobId job, JobSpec spec, Predicate<String> finished, List<PublishedFile> files) {
     Map<String, Change> changes = additions(spec, finished, files);
@@ -170,9 +175,9 @@ public final class OutputPublisher {
     var folder = new OutputFolder(catalog, spec.outputBucket(), spec.outputKey(), spec.owner());
     for (OutputSet set : folder.read(changes.keySet(), false, keysToKeep::contains).sets()) {
       Change change = Objects.requireNonNull(changes.get(set.path()));
-      // This job may have stored these files before it failed, and a later job may then have
-      // replaced them. They don't become current again when this job is retried, so the later job's
-      // files must not be removed.
+      // If this job is a retry, its first run may already have committed these new files, and a
+      // later job may have replaced them since. Committing the same versions again doesn't make
+      // them current, so the later job's files must be kept.
       boolean replacedByLaterJob =
           set.writer().id().compareTo(job) > 0
               && change.files().stream().limit(1).anyMatch(folder::isCommitted);
@@ -183,8 +188,8 @@ public final class OutputPublisher {
     return changes.values();
   }
 
-  /// Returns the files of each finished input, tagged with an `OutputSourceMetadata` and keyed by
-  /// output path.
+  /// Returns a change for each finished input, keyed by output path. Each change holds the input's
+  /// new files, tagged with an `OutputSourceMetadata`, and has no files to remove yet.
   private static Map<String, Change> additions(
       JobSpec spec, Predicate<String> finished, List<PublishedFile> files) {
     Map<String, InputGroup> groups = InputGroup.byOutput(spec);
@@ -239,9 +244,10 @@ public final class OutputPublisher {
       store(bucket, change);
       return Optional.empty();
     }
-    // Even if the job may replace any file, first try to replace only unchanged files. If that
-    // fails, someone saved a file while the job was running, so store the output anyway and return
-    // a warning.
+    // An enforced policy rejects the output if there is a conflict. A policy that isn't enforced
+    // allows any file to be replaced, but the first attempt still replaces only unchanged files. If
+    // that attempt fails, someone saved a file while the job was running, so store the output
+    // anyway and return a warning.
     boolean enforced = policy.get().enforced();
     try {
       catalog.execute(

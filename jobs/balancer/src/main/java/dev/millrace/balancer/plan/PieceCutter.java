@@ -14,20 +14,26 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// Divides a job's input into *pieces*, each of which is processed by one task. It uses guided
-/// self-scheduling (Polychronopoulos and Kuck, 1987): the size of each piece is a quarter of the
-/// remaining input divided by the number of task slots, within the limits for pieces. So large
-/// pieces come first and small ones last, and all slots finish at about the same time. Pieces are
-/// large enough to be efficient, unless there would be fewer than about four for each slot, or
-/// fewer than one for each slot in a short job. See decision 16.
+/// Divides a job's input into *pieces*, each of which is processed by one task. The inputs are
+/// treated as one concatenated range of bytes. See decision 16.
 ///
-/// For example, with two slots 1 GiB is cut into pieces of 128, 64, 64 … 8 MiB, if such pieces are
-/// efficient. Small pieces come before them when [PieceSizes] asks for them.
+/// It uses guided self-scheduling (Polychronopoulos and Kuck, 1987): the size of each piece is a
+/// quarter of the remaining input divided by the number of task slots, kept between a minimum and a
+/// maximum. Large pieces therefore come first and small ones last, and all slots finish at about
+/// the same time. For example, with two slots and a minimum of 8 MiB, 1 GiB is cut into pieces of
+/// 128, 64, 64 … 8 MiB. [PieceSizes] can also ask for small pieces at the very start.
 ///
-/// Large pieces end on a run boundary (a *run* is 64 MiB of a file that is stored on the same
-/// nodes), and smaller ones on a chunk or frame boundary, counted from the start of the input. Up
-/// to 1,000 small inputs are packed into one piece. If an input ends near the planned end of a
-/// piece, the piece ends there. A completely empty input becomes one piece.
+/// The minimum is normally the smallest size that is efficient for the program. It is lowered if a
+/// slot would otherwise get fewer than about four pieces. In a short job, where such pieces would
+/// be too small to be worth a task, it is lowered only far enough to give each slot one piece.
+///
+/// The end of a piece is aligned, counting from the start of its input. A large piece ends on a run
+/// boundary (a *run* is 64 MiB of a file that is stored on the same nodes). A smaller piece ends on
+/// the boundary of an 8 MiB chunk or a 128 KiB frame. If an input ends near the planned end of a
+/// piece, the piece ends there instead.
+///
+/// Up to 1,000 small inputs are packed into one piece. If the job's whole input is empty, it
+/// becomes one piece.
 public final class PieceCutter {
   /// The largest piece, except for an input that can't be cut.
   public static final long MAX_BYTES = 256 * ByteUnits.MIB;
@@ -45,9 +51,9 @@ public final class PieceCutter {
 
   private static final int PIECES_PER_SLOT = 4;
 
-  /// If a program's cost is unknown, the job begins with small *probe* pieces. The later probe
-  /// pieces are this many times larger than the first, because startup cost can't be measured from
-  /// pieces of a single size.
+  /// If a program's cost is unknown, the job begins with one small *probe* piece per slot. The
+  /// first probe piece is the smallest, and the others are this many times larger, because startup
+  /// cost can't be measured from pieces of a single size.
   private static final int PROBE_FACTOR = 4;
 
   private final InputLayout layout;
@@ -103,10 +109,12 @@ public final class PieceCutter {
     return remainingPieces(List.of());
   }
 
-  /// Returns the pieces that remain after those in `done`. Together they cover the whole input,
-  /// with tasks numbered in byte order. Finished pieces keep their numbers, so a gap between two of
-  /// them is cut into exactly as many pieces as there are unused numbers. The input after the last
-  /// finished piece is cut freely.
+  /// Returns the pieces that are still needed, given the finished pieces in `done`. The finished
+  /// and the returned pieces together cover the whole input, with tasks numbered in byte order.
+  ///
+  /// Finished pieces keep their task numbers. For example, if tasks 0 and 3 have finished, the
+  /// bytes between them are cut into exactly two pieces, numbered 1 and 2. The input after the last
+  /// finished piece can be cut into any number of pieces.
   public List<Piece> remainingPieces(List<Piece> done) {
     List<Piece> sorted = new ArrayList<>(done);
     sorted.sort(Comparator.comparingInt(Piece::task));
@@ -137,7 +145,8 @@ public final class PieceCutter {
   /// Cuts the input that isn't covered by `done`, keeping as many of the `started` pieces as
   /// possible.
   ///
-  /// @param started started pieces from any earlier cuts. If two conflict, the first is kept
+  /// @param started pieces that have started but not finished. They may come from different cuts of
+  ///   the same input, and so may conflict. If two conflict, the first is kept
   public List<Piece> remainingPieces(List<Piece> done, List<Piece> started) {
     NavigableMap<Integer, Piece> fixed = new TreeMap<>();
     done.forEach(piece -> fixed.put(piece.task(), piece));
@@ -154,6 +163,9 @@ public final class PieceCutter {
     return pieces;
   }
 
+  /// Whether `piece` can be kept alongside the pieces in `fixed`, which are keyed by task number.
+  /// The gap on each side of it must be divisible into exactly as many pieces as there are unused
+  /// task numbers in that gap.
   private boolean fits(Piece piece, NavigableMap<Integer, Piece> fixed) {
     if (piece.lengthBytes() == 0
         || piece.end() > layout.totalBytes()
@@ -198,6 +210,7 @@ public final class PieceCutter {
             || position == layout.start(input) + layout.sizeBytes(input);
   }
 
+  /// Cuts the input from `from` to its end into as many pieces as the preferred sizes require.
   private void cutFreely(List<Piece> pieces, long from, int firstTask) {
     long total = layout.totalBytes();
     int task = firstTask;
@@ -249,8 +262,8 @@ public final class PieceCutter {
     }
   }
 
-  /// Returns the first input boundary after `targetEnd` that leaves `remaining` non-empty inputs
-  /// before `to`.
+  /// Returns the first input boundary at or after `targetEnd`. If that would leave fewer than
+  /// `remaining` non-empty inputs before `to`, returns the last boundary that leaves enough.
   private long nextInputBoundary(long at, long targetEnd, long to, int remaining) {
     long latest = to;
     int left = remaining;
@@ -314,6 +327,9 @@ public final class PieceCutter {
     return layout.totalBytes();
   }
 
+  /// Returns the end of the piece that begins at `at` and should be about `targetBytes` long. In
+  /// order of preference, that is the end of all input, the limit for packed inputs, a nearby input
+  /// boundary, or a run, chunk or frame boundary.
   private long choosePieceEnd(long at, long targetBytes) {
     long total = layout.totalBytes();
     long packed = packedEnd(at);

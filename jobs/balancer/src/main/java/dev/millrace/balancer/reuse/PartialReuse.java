@@ -46,7 +46,8 @@ public final class PartialReuse {
   public record Found(
       JobId from, Optional<WrappedKey> key, TakeOver takeOver, List<Piece> remainingPieces) {}
 
-  /// Returns the reuse that skips the most input, or empty if nothing can be reused.
+  /// Returns the plan that lets the job skip the most input, or empty if nothing can be reused. A
+  /// program whose `stateForShiftedInputs` returns empty does not support partial reuse.
   ///
   /// @param cut cuts some inputs into pieces, as if they were the job's only inputs
   public Optional<Found> find(Admitted job, Function<InputLayout, List<Piece>> cut) {
@@ -97,8 +98,8 @@ public final class PartialReuse {
         ErrorCode.NO_SUCH_JOB, () -> catalog.query(new CatalogQuery.GetJob(id)).spec());
   }
 
-  /// Returns the extents that the earlier job's pieces wrote. The pieces of an aggregating job
-  /// write none.
+  /// Returns the manifest of the earlier job's result, which lists the stored byte ranges (extents)
+  /// that its pieces wrote. It is empty for an aggregating job, whose pieces write no output.
   private static Manifest pieces(Admitted job, ReusableJob earlier) {
     return switch (job.call().combine()) {
       case Combine.Aggregate _ -> Manifest.EMPTY;

@@ -84,7 +84,9 @@ public final class ResultReuse {
     return job.map(completed -> JobViews.progressFromRecord(completed, sizeBytes(completed)));
   }
 
-  /// Adds the notes of an ended job. A reused result carries the notes of the job that computed it.
+  /// Adds the notes (messages for the user) to an ended job's progress report. A job that reused a
+  /// result gets the notes of the job that computed it, except for notes about files that the
+  /// earlier job overwrote.
   public JobProgress withNotes(JobProgress recorded) {
     JobInfo job = recorded.job();
     if (!job.state().ended()) {
@@ -105,9 +107,11 @@ public final class ResultReuse {
   }
 
   /// Whether a recorded result can be reused in a bucket. A result that is lost, or has too few
-  /// copies for that bucket, is recomputed. The copies of a multi-file result aren't counted
-  /// individually: the files must have been written under the same storage policy, and the bucket
-  /// must tolerate a missing copy.
+  /// copies for that bucket, is recomputed.
+  ///
+  /// The copies of a multi-file result aren't counted file by file. Instead, the result must have
+  /// been written under the same storage policy as the bucket's, and the bucket must accept writes
+  /// that lack a copy (`fullWrites` is off).
   private boolean isReusableIn(RecordedResult recorded, BucketName bucket) {
     Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
     try {

@@ -21,14 +21,15 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /// The parts of an earlier job's result that a new job with the same program and arguments can
-/// reuse. This class does no I/O.
+/// reuse. This class does no I/O. The catalog stores the description of a result's reusable parts
+/// as `AnswerParts`.
 ///
 /// A *piece* is the part of the input that one task processes. The unit of reuse is the *group*:
 /// the shortest sequence of pieces that covers only whole inputs. One large input is a group of
 /// many pieces, and a piece that packs a thousand small inputs is a group by itself. A group is
 /// reused if the new job has the same inputs in the same order, with the same names and no other
-/// inputs between them. The inputs between reused groups are cut and run as if they were the only
-/// ones.
+/// inputs between them. The inputs between reused groups are cut into pieces and run as if they
+/// were the only ones.
 ///
 /// ```
 /// before   | a      a      a | b c d e | f    f |
@@ -68,11 +69,14 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
   /// A group and its position in the earlier job.
   ///
   /// @param firstInput the index of its first input in the earlier job
-  /// @param firstExtent the index of its first extent in the earlier result
+  /// @param firstExtent the index of its first extent (a byte range of a stored chunk) in the
+  ///   earlier result
   private record Group(AnswerParts.Group parts, int firstInput, int firstExtent) {}
 
-  /// Describes the parts of a result that later jobs can reuse. Returns empty if there are none, or
-  /// if too much state would have to be stored.
+  /// Describes the parts of a result that later jobs can reuse. Returns empty if the input has no
+  /// bytes, if too much state would have to be stored, or if the program doesn't support partial
+  /// reuse. A program supports it if `stateForShiftedInputs` returns a value: that method adapts
+  /// the state that a task returned to a job in which the task's inputs are at other positions.
   ///
   /// @param relatedJobsDigest the digest shared by jobs that can reuse each other's parts
   /// @param results the results of all pieces of the job's input

@@ -29,7 +29,9 @@ import java.util.stream.Collectors;
 
 /// The history of one job's task attempts (each execution of a task on a worker), used for display
 /// and by [MissingAttempts]. Changes are saved along with the job's other catalog commands, so that
-/// a balancer that takes over can continue the history.
+/// a balancer (job scheduler) that takes over can continue the history. That balancer may also
+/// *adopt* an attempt that a worker still holds, instead of running the task again. A *piece* is
+/// the part of the input that one task processes.
 ///
 /// The log keeps the first [#ALWAYS_KEPT_ATTEMPTS] attempts. After that it keeps only
 /// [unusual][TaskAttempt#unusual] ones (repeats, and those that ended without a result), up to
@@ -42,11 +44,12 @@ public final class AttemptLog {
   static final int MAX_ATTEMPTS = 4000;
   static final int DETAIL_CHARS = 200;
 
-  /// Each balancer may announce this many of its first attempts (see `requestImmediateSave`),
-  /// however brief they are.
+  /// The first this many attempts that a balancer starts for the job may be announced even if they
+  /// are brief. See `requestImmediateSave`.
   private static final int FIRST_ATTEMPTS = 256;
 
-  /// How long a change waits to be saved along with another command, before it gets its own.
+  /// How long a change waits to be saved along with another catalog command. After this delay, it
+  /// is saved by a command of its own.
   static final long MAX_SAVE_DELAY_NANOS = 1_000_000_000L;
 
   private final Map<AttemptId, TaskAttempt> running = new HashMap<>();
@@ -211,9 +214,12 @@ public final class AttemptLog {
     }
   }
 
-  /// Records an attempt that a worker holds but that wasn't adopted. It is added only if the
-  /// earlier balancer didn't save it, which can be known only while the log still keeps every
-  /// attempt.
+  /// Records an attempt as abandoned if an earlier balancer started it and a worker still holds it,
+  /// but this balancer didn't adopt it.
+  ///
+  /// Nothing is added if the attempt is already in the log. Nothing is added after
+  /// `ALWAYS_KEPT_ATTEMPTS` either: the log then omits attempts, so it can't tell whether this one
+  /// was already counted.
   public void recordNotAdopted(InheritedAttempts.Item item, long now) {
     AttemptId id = item.held().attempt();
     if (nextIndex < ALWAYS_KEPT_ATTEMPTS

@@ -80,9 +80,9 @@ public final class JobRun {
 
   private long revision;
 
-  /// @param rest the pieces of the input still to run
-  /// @param done what was recorded of them already; together with `rest` the whole input
-  /// @param firstRevision above any that this job had before
+  /// @param rest the pieces that still have to run (a piece is one task's share of the input)
+  /// @param done the recorded results of all other pieces
+  /// @param firstRevision a progress revision (change counter) above any that this job had before
   public JobRun(
       Job job, Combine combine, List<Piece> rest, List<TaskResult> done, long firstRevision) {
     this.job = job;
@@ -131,7 +131,6 @@ public final class JobRun {
     return stage;
   }
 
-  /// The results of the finished tasks of all stages.
   public List<TaskResult> finishedResults() {
     return stages.stream().flatMap(one -> one.finishedResults().stream()).toList();
   }

@@ -57,8 +57,8 @@ public final class JobViews {
   /// Adds the notes of an ended job: those from its program's processes, and any about changed
   /// files that it overwrote.
   ///
-  /// @param fromTaskCounters supplies the notes from the processes. It is called only if the
-  ///   program starts processes
+  /// @param ofTasks supplies the notes from the processes. It is called only if the program starts
+  ///   processes
   public static JobProgress withNotes(JobProgress ended, Supplier<List<String>> ofTasks) {
     Program program = ended.job().spec().program();
     List<String> notes =

@@ -14,12 +14,14 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// Keeps counting the worker crashes that a job's tasks cause when a new balancer takes over. A
-/// task that crashes too many workers is given up ("set aside"). Not thread-safe.
+/// Counts the worker crashes that a job's tasks cause, so that the count survives a takeover by a
+/// new balancer (job scheduler). A task that crashes too many workers is given up ("set aside").
+/// Not thread-safe.
 ///
-/// If the job's saved history shows a task attempt as running or already blamed, but no worker
-/// holds it, the attempt is *blamed*: it is assumed to have crashed its worker. The blame is
-/// cleared if that worker has been running the whole time, or reports the attempt late.
+/// A task attempt is *missing* if no worker holds it, although the job's saved history shows it as
+/// running or already blamed. A missing attempt is *blamed*: it is assumed to have crashed its
+/// worker. The blame is cleared if that worker has been running the whole time, or reports the
+/// attempt late.
 public final class MissingAttempts {
   /// How long a slow worker has to show that it still holds an attempt.
   public static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -44,8 +46,9 @@ public final class MissingAttempts {
         .forEach(unresolved::add);
   }
 
-  /// Returns the pieces of input whose boundaries must stay the same when the job resumes, so that
-  /// their crash counts still apply.
+  /// Returns the pieces (byte ranges of the input) that the unresolved attempts of the first stage
+  /// were processing. The resumed job must keep these boundaries, so that the crash counts still
+  /// apply to the same tasks.
   public List<Piece> pieces() {
     return unresolved.stream()
         .filter(one -> one.task().stage() == 0)
@@ -61,9 +64,13 @@ public final class MissingAttempts {
     return attempt.task().stage() == stage.stage() && stage.waits(piece(attempt));
   }
 
-  /// Counts a worker crash against each task of the current stage whose attempt is missing. A
-  /// `TRIAL` attempt was itself started because a worker had died, so that earlier crash is counted
-  /// too. Call this before any task is adopted or started.
+  /// Counts a worker crash against each task of the current stage whose attempt is missing. Call
+  /// this before any task is adopted or started.
+  ///
+  /// An attempt with the cause `TRIAL` is a retry after a worker died while running the task, so
+  /// that earlier crash is counted too.
+  ///
+  /// @param held the attempts of earlier balancers that workers still hold
   public void countCrashes(JobRun run, List<InheritedAttempts.Item> held, long now) {
     StageRun stage = run.stage();
     for (TaskAttempt attempt : unresolved) {

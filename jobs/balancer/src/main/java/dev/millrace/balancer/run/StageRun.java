@@ -23,9 +23,9 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks the tasks of one stage of a job. Each task processes one piece of the stage's input, and
-/// a "pace" is a measured speed, used to estimate durations. See decision 9. Each task is in one of
-/// these states:
+/// Tracks the tasks of one stage of a job. Each task processes one *piece*, which is a part of the
+/// stage's input. A *pace* is a measured speed, used to estimate durations. See decision 9. Each
+/// task is in one of these states:
 ///
 /// ```
 ///             ┌──────── failed, and is tried again ───────┐
@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 ///                                    └────── failed ────► set aside
 /// ```
 ///
-/// A running task may have several attempts at once. A finished task returns to waiting if its
-/// output is lost. A task that is set aside isn't retried.
+/// A running task may have several attempts (executions on a worker) at once. A finished task
+/// returns to waiting if its output is lost. A task that is set aside isn't retried.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 public final class StageRun {
@@ -72,12 +72,14 @@ public final class StageRun {
   private final Map<Integer, RetryHistory> history = new HashMap<>();
   private final Map<Integer, Long> notBeforeNanos = new HashMap<>();
 
-  /// Results that were lost after the stage had been complete.
+  /// The results whose outputs were lost after the stage had completed, by task number. Later
+  /// stages may have been planned from them, so they are kept for comparison with the recomputed
+  /// results.
   private final Map<Integer, TaskResult> lostWhenComplete = new HashMap<>();
 
   private final Deque<Pace> paces = new ArrayDeque<>();
 
-  /// The pace of earlier jobs.
+  /// The pace that the program had in earlier jobs, if it is known.
   private Optional<Pace> expected = Optional.empty();
 
   /// The sum of `paces`.
@@ -169,7 +171,8 @@ public final class StageRun {
     return all;
   }
 
-  /// The first piece that can run now; it stays waiting until [#started].
+  /// Returns the first waiting piece that isn't paused after a failure. Its task remains in the
+  /// waiting state until [#started] is called.
   Optional<Piece> next(long now) {
     for (Piece piece : waiting.values()) {
       if (!paused(piece.task(), now)) {
@@ -193,7 +196,7 @@ public final class StageRun {
     return now - notBeforeNanos.getOrDefault(task, now) < 0;
   }
 
-  /// Which try of a task is its next, or is running.
+  /// Returns the task's running try or, if the task is waiting, its next try.
   public Try currentTry(int task) {
     return history(task).currentTry();
   }
@@ -261,7 +264,8 @@ public final class StageRun {
     updateHistory(piece.task(), before -> before.next(cause));
   }
 
-  /// Requeues a task that didn't crash its latest worker, and resets its count of worker deaths.
+  /// Requeues a task that didn't crash its latest worker, and resets the count of workers that died
+  /// while running it.
   private void requeueWithoutBlame(Piece piece, TaskAttempt.Cause cause) {
     updateHistory(piece.task(), before -> before.plusDeaths(-before.deaths()));
     waitAgain(piece, cause);
@@ -298,8 +302,9 @@ public final class StageRun {
     return gone;
   }
 
-  /// Whether a recomputed result differs, in a way that could affect the planning of later stages,
-  /// from the lost result that had completed the stage.
+  /// Whether a recomputed result differs from the original in its state or output size, either of
+  /// which could affect how later stages are planned. Returns false unless the original was lost
+  /// after the stage had completed.
   boolean differsFromLostResult(TaskResult result) {
     TaskResult lost = lostWhenComplete.get(result.task());
     return lost != null
@@ -312,12 +317,13 @@ public final class StageRun {
     setAside++;
   }
 
-  /// Begins no more tasks.
+  /// Discards the waiting tasks, so that none of them starts.
   void stop() {
     waiting.clear();
   }
 
-  /// Returns the first of the never-started pieces at the end of the input.
+  /// Finds the consecutive pieces at the end of the input that have never been started, and returns
+  /// the first of them. Only these pieces can be replaced by `recut`.
   Optional<Piece> firstUnstartedPiece() {
     Optional<Piece> first = Optional.empty();
     int expected = results.length - 1;
@@ -424,13 +430,16 @@ public final class StageRun {
         .toArray()[paces.size() / 2];
   }
 
-  /// The number of speed samples that an estimate can expect. One is enough if the speed is known
+  /// Returns how many speed samples the estimate of the remaining time can count on, so that it
+  /// doesn't wait for more. That is one sample per task, or a single sample if the speed is known
   /// from earlier jobs.
   int expectedPaceSamples() {
     return expected.isPresent() ? 1 : results.length;
   }
 
-  /// The paces of the tasks that finished last, and of those that have run for a second or more.
+  /// Returns the speed samples for estimating the remaining time. They come from the most recently
+  /// finished tasks, and from tasks that have been running for at least a second. Until there are
+  /// `PACE_SAMPLES` finished samples, the pace of earlier jobs is included too.
   List<Pace> paces(long now) {
     List<Pace> all = new ArrayList<>(paces);
     if (all.size() < PACE_SAMPLES) {

@@ -26,18 +26,24 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// Tracks the *attempts* (executions of a task on a worker) that are in progress, and updates their
-/// tasks when they end. It is part of the job scheduler's state, and controls workers by emitting
-/// [WorkerDirective]s. See decision 33.
+/// tasks when they end. It is part of the state of the *balancer* (job scheduler), and controls
+/// workers by emitting [WorkerDirective]s. An *order* is the message that tells a worker to start
+/// an attempt. See decision 33.
 ///
 /// A task can have several attempts at once. The first valid result wins, and only that result is
-/// sent to the catalog. The other attempts are discarded, but still count towards their workers'
-/// limits on started tasks (*places*) until the workers report that they have ended. A task fails
-/// when its last attempt fails.
+/// sent to the catalog. The other attempts are discarded. A task fails when its last attempt fails.
+///
+/// A worker has a limited number of *places* for started tasks. A discarded attempt keeps its place
+/// until the worker reports that the attempt has finished computing or ended.
+///
+/// Each new balancer has a higher `epoch`, so an attempt with a lower epoch was started by an
+/// earlier balancer. The epoch is 0 on a standalone node.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class AttemptTable {
   /// A worker is suspected of having failed only after it has been silent for longer than this. An
-  /// attempt that started more recently therefore can't be blamed for the silence.
+  /// attempt that is younger than this when the worker becomes suspect started after the silence
+  /// began, so it can't be the cause.
   static final long SILENCE_NANOS = 500_000_000L;
 
   private final Map<AttemptId, LiveAttempt> attempts = new LinkedHashMap<>();
@@ -60,9 +66,12 @@ final class AttemptTable {
     return refusedReports;
   }
 
-  /// Starts an attempt. If the task is able to crash its worker, it may crash this balancer
-  /// (scheduler) too. Its order is therefore held back until the attempt is saved in the catalog,
-  /// so that the next balancer knows that the task was running.
+  /// Starts an attempt, and normally sends its order to the worker at once.
+  ///
+  /// An *unconfined* task, such as a plug-in or an unsandboxed command, can crash its worker, and
+  /// may crash this balancer too. Its order is held back until the attempt has been saved in the
+  /// catalog, so that the next balancer knows that the task was running. The order isn't held back
+  /// if the attempt is too short to be worth saving, or if the job's attempt log is full.
   void start(TaskPlacement.Choice choice, long now) {
     LiveAttempt attempt = add(new AttemptId(epoch, ++lastNumber), choice, now);
     LiveJob job = choice.live();
@@ -78,7 +87,9 @@ final class AttemptTable {
     }
   }
 
-  /// Sends a job's held-back orders whose attempts have now been saved in the catalog.
+  /// Sends a job's held-back orders whose attempts have now been saved in the catalog. An attempt
+  /// is listed in `announced()` for as long as it is unsaved. Orders for unresponsive (suspect)
+  /// workers stay held back.
   void sendSavedOrders(LiveJob job, long now) {
     for (WorkerDirective.Start start : List.copyOf(job.unsentOrders.values())) {
       LiveAttempt attempt = Objects.requireNonNull(attempts.get(start.order().attempt()));
@@ -127,8 +138,9 @@ final class AttemptTable {
     return attempt;
   }
 
-  /// Records how much a running attempt has read. The status may arrive after the attempt has
-  /// ended.
+  /// Records how much a running attempt has read, and whether it has a slot or is waiting for
+  /// resources. A slot number of 0 means that it has no slot yet. A status that arrives after the
+  /// attempt has ended is ignored.
   void recordProgress(NodeId from, TaskStatus status, long now) {
     LiveAttempt attempt = attempts.get(status.attempt());
     if (attempt == null || !attempt.resultNeeded) {
@@ -149,9 +161,11 @@ final class AttemptTable {
     }
   }
 
-  /// Processes a worker's report.
+  /// Processes a worker's report that an attempt has left its slot, finished or failed. Resource
+  /// usage isn't counted if it comes from a *foreign* worker, which is an external program or a
+  /// volunteer PC.
   ///
-  /// @param onResultAccepted called with a result that has won
+  /// @param onResultAccepted called with the result if it is accepted as its task's result
   /// @return the job that changed, if any
   Optional<LiveJob> report(
       NodeId from, TaskReport report, BiConsumer<LiveJob, TaskResult> onResultAccepted, long now) {
@@ -183,7 +197,7 @@ final class AttemptTable {
       case TaskReport.Failed failed -> {
         remove(attempt);
         if (attempt.resultNeeded) {
-          // A failure reported by a volunteer isn't trusted to fail the job.
+          // A volunteer PC isn't trusted to fail the job, so its failure counts as a lost attempt.
           FailureKind kind =
               attempt.worker.volunteer()
                   ? FailureKind.LOST
@@ -267,7 +281,9 @@ final class AttemptTable {
     }
   }
 
-  /// Records that a worker has stopped responding, or has started responding again.
+  /// Records that a worker has stopped responding, or has started responding again. When it stops,
+  /// the attempts that were already computing are *blamed*, because they may have crashed it. The
+  /// blame is cleared if it responds again.
   void setSuspect(WorkerLoad worker, boolean suspect, long now) {
     if (worker.suspect != suspect) {
       worker.suspect = suspect;
@@ -278,7 +294,9 @@ final class AttemptTable {
     }
   }
 
-  /// Ends the attempts of a worker that is gone.
+  /// Fails the attempts of a worker that is gone. Each attempt that may have crashed the worker
+  /// adds one to its task's count of worker deaths. The loss of a volunteer PC is never blamed on a
+  /// task.
   void onWorkerLost(WorkerLoad worker, long now) {
     for (LiveAttempt attempt : attemptsOn(worker)) {
       boolean blamed =

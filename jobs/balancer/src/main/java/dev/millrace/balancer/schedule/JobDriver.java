@@ -46,11 +46,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Performs one job's catalog operations on a dedicated thread. It repeatedly asks the job's state
-/// machine for the next [CatalogAction]: to record task results, plan the next stage, publish the
-/// result, or end the job.
+/// machine (`JobRun`) for the next [CatalogAction]: to record task results, plan the next stage,
+/// publish the result, or end the job. It then reports the outcome to the state machine through
+/// `jobs.change`.
 ///
-/// A job runs in one or more *stages*. The first has a task for each piece of the input, and later
-/// ones combine the earlier results.
+/// A job runs in one or more *stages*. The first stage has one task for each *piece* (part) of the
+/// input, and later stages combine the earlier results. In a publish action, `pieces()` returns the
+/// results of the first stage, and `results()` returns those of the last. A *step* is a job that
+/// runs one command for a workflow engine.
 final class JobDriver implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(JobDriver.class);
 
@@ -69,8 +72,9 @@ final class JobDriver implements Runnable {
   /// The current stage, or empty during the first stage.
   private Optional<Stage> stage = Optional.empty();
 
-  /// Whether publishing was refused by the job's overwrite policy or, for a workflow step, by a
-  /// quota. The job then fails, but keeps its finished tasks so that a retry can publish them.
+  /// Whether the catalog refused to publish the result because of the job's overwrite policy or,
+  /// for a workflow step, because of a quota. The job then fails, but keeps its finished tasks so
+  /// that a retry can publish them.
   private boolean outputConflict;
 
   JobDriver(LiveJobs jobs, LiveJob live, Catalog catalog) {
@@ -107,7 +111,8 @@ final class JobDriver implements Runnable {
       return catalog.execute(
           CatalogAction.End.of(JobState.FAILED, why).command(id, JobHistory.NONE));
     } catch (RuntimeException e) {
-      // Waiting clients still see the failure. The next balancer will run the job again.
+      // Clients that are waiting for the job still see the failure. The catalog doesn't have it, so
+      // the next balancer (job scheduler) will run the job again.
       LOG.warn("event=job-not-ended job={} reason=\"{}\"", id, e.getMessage());
       return live.job.stopped(JobState.FAILED, live.job.createdMillis(), why, List.of());
     }
@@ -149,12 +154,14 @@ final class JobDriver implements Runnable {
     jobs.saved(live, history);
   }
 
+  /// Saves the outcomes of checking volunteer PCs' results, if the job uses volunteers.
   private void saveVerdicts() {
     if (live.usesVolunteers()) {
       jobs.volunteers().saveVerdicts();
     }
   }
 
+  /// Records which volunteer PCs contributed results to this job that were not checked.
   private void recordUncheckedVolunteers(CatalogAction.Publish action) {
     saveVerdicts();
     if (live.usesVolunteers()) {
@@ -317,8 +324,9 @@ final class JobDriver implements Runnable {
         });
   }
 
-  /// Returns the job with the note that the catalog adds when a job replaces a file that had
-  /// changed.
+  /// Returns the job with its notes reloaded from the catalog, which adds a note when a job
+  /// replaces a file that had changed. The lookup is made only if the job has an overwrite policy
+  /// that allows it to replace any file.
   private Job withStoredNotes(Job job) {
     if (job.spec().options().overwrite().isEmpty() || job.spec().options().protectsFiles()) {
       return job;
@@ -364,7 +372,9 @@ final class JobDriver implements Runnable {
     }
   }
 
-  /// Handles the catalog's refusal to publish the result.
+  /// Handles the catalog's refusal to publish the result. `CANCELLED` means that the job has
+  /// already ended in the catalog. After an output conflict, the error is reworded to tell the user
+  /// how to recover.
   private void handlePublishRefused(MillraceException why) {
     if (why.code() == ErrorCode.CANCELLED) {
       loadEndedJob();
@@ -373,7 +383,8 @@ final class JobDriver implements Runnable {
         : why.code() == ErrorCode.PRECONDITION_FAILED
             && live.job.spec().options().protectsFiles()) {
       outputConflict = true;
-      // The job of a Python call can't be retried, because its executor deletes the job's inputs.
+      // A job with a call group runs a Python call. It can't be retried, because the Python
+      // executor deletes the job's inputs.
       boolean canRetry = live.job.spec().program().settings().callGroup().isEmpty();
       String remedy =
           canRetry
@@ -396,8 +407,9 @@ final class JobDriver implements Runnable {
     jobs.change(live, (run, now) -> run.publishFailed(why, now));
   }
 
-  /// Returns the parts that later jobs can reuse. Only a job whose result is recorded for reuse has
-  /// any.
+  /// Describes the parts of the result that a later job can reuse if only some of its inputs have
+  /// changed. Returns empty if the job runs without reuse, in which case its provenance has no
+  /// result key.
   private Optional<AnswerParts> reusableParts(CatalogAction.Publish action) {
     if (action.job().provenance().flatMap(Provenance::result).isEmpty()) {
       return Optional.empty();
@@ -411,7 +423,8 @@ final class JobDriver implements Runnable {
     };
   }
 
-  /// Stores the first stage's output separately from the result, unless it is too large.
+  /// Stores the first stage's output separately from the result, and returns `parts` with a
+  /// reference to it. Returns empty if the output is too large to keep, or can't be stored.
   private Optional<AnswerParts> keepFirstStageOutput(
       CatalogAction.Publish action, AnswerParts parts) {
     long sizeBytes = action.pieces().stream().mapToLong(piece -> piece.output().sizeBytes()).sum();
@@ -457,15 +470,17 @@ final class JobDriver implements Runnable {
             .flatMap(piece -> live.layout.segments(piece).stream())
             .map(Segment::label)
             .collect(Collectors.toSet());
-    // Use the stored job's options, because only they include the overwrite policy's cutoff.
+    // Use the options of the job as stored in the catalog, because only they include the cutoff of
+    // the overwrite policy.
     JobSpec spec = live.admitted.spec().with(live.job.spec().options());
     return jobs.outputs()
         .storeFinished(id, spec, labels, OutputFileSet.filesToPublish(live.job, finished));
   }
 
-  /// Returns a note for the failure message that lists the inputs which shared a failed task, such
-  /// as an empty file and the file after it. The failure itself mentions only the input that caused
-  /// it, although none of the task's inputs gets a new output.
+  /// Returns a note for the failure message that lists the inputs which shared a failed task, or an
+  /// empty string if there are none. For example, an empty file shares a task with the file after
+  /// it. If that task fails, neither file gets a new output, but the failure itself mentions only
+  /// the file that caused it.
   private String sharedTaskNote(List<TaskFailure> failures, List<TaskResult> finished) {
     Set<Integer> succeeded = finished.stream().map(TaskResult::task).collect(Collectors.toSet());
     InputLayout groups = live.layout.groups();
@@ -484,6 +499,8 @@ final class JobDriver implements Runnable {
             .formatted(EachNames.listed(labels));
   }
 
+  /// Ends the job as failed or cancelled. If a job with one output per input (`--each`) fails and
+  /// keeps its finished tasks, their outputs are stored first.
   private void end(CatalogAction.End action) {
     boolean keepTasks = action.keepTasks() || (outputConflict && action.state() == JobState.FAILED);
     try {

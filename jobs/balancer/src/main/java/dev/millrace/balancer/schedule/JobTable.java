@@ -43,9 +43,12 @@ import java.util.stream.Stream;
 /// which task runs where, and reacts when workers report, join or leave. It receives events and
 /// emits [WorkerDirective]s. After any event, [#place] starts the tasks that can start.
 ///
-/// A *piece* is the part of a job's input that one task processes, and an *attempt* is one
-/// execution of a task. After a takeover, workers may still hold attempts from an earlier balancer.
-/// These *inherited* attempts are adopted if they are still useful.
+/// A *piece* is the part of a job's input that one task processes, and to *cut* an input is to
+/// divide it into pieces. An *attempt* is one execution of a task. A worker is *suspect* while it
+/// isn't responding but hasn't been declared lost.
+///
+/// When this balancer takes over from an earlier one, workers may still hold the earlier balancer's
+/// attempts. These *inherited* attempts are adopted if they are still useful.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class JobTable {
@@ -79,7 +82,10 @@ final class JobTable {
   private boolean acceptsInheritedAttempts = true;
   private boolean closed;
 
-  /// @param epoch the balancer's epoch, or 0 on a standalone node
+  /// Creates a table with no jobs or workers.
+  ///
+  /// @param epoch a number that is higher for each new balancer of a cluster, or 0 on a standalone
+  ///   node
   /// @param here the node on which the balancer runs
   JobTable(
       long epoch,
@@ -174,6 +180,10 @@ final class JobTable {
   /// Handles a worker that has joined or returned, or whose offer (the slots and resources that it
   /// provides) has changed.
   ///
+  /// An attempt from an earlier balancer is kept for adoption if jobs are still being resumed and
+  /// its job hasn't been added yet. The worker is told to drop any other attempt that it holds.
+  /// Such an attempt evidently didn't crash the worker, so any blame for a crash is cleared.
+  ///
   /// @param held the attempts that the worker already had when it joined or returned
   void onWorkerOffer(WorkerOffer offer, List<HeldAttempt> held, long now) {
     pool.offered(offer);
@@ -215,8 +225,12 @@ final class JobTable {
     }
   }
 
-  /// Returns the attempts that earlier balancers left unfinished, if the job's tasks are able to
-  /// crash a worker.
+  /// Returns a tracker for the attempts that earlier balancers left unfinished. If no worker holds
+  /// such an attempt, it is blamed for having crashed its worker. The tracker is empty unless this
+  /// is a cluster and the job is *unconfined*, which means that its tasks are able to crash a
+  /// worker.
+  ///
+  /// @param earlier the job's history as saved in the catalog
   MissingAttempts missingAttempts(Admitted admitted, JobHistory earlier) {
     return new MissingAttempts(
         clustered() && FailureRule.inCluster(admitted).unconfined() ? earlier : JobHistory.NONE);
@@ -237,7 +251,10 @@ final class JobTable {
         .forEach(item -> directives.accept(item.dropDirective()));
   }
 
-  /// Applies the consequences of a change to a job's `JobRun`.
+  /// Reacts to a change in a job's state machine (`JobRun`). It adopts inherited attempts, and
+  /// cancels the attempts of a job that is stopping. While the job runs, it lets workers forget
+  /// recorded results and sends the orders that were waiting for the catalog. Once the job has
+  /// ended, it removes the job.
   void changed(LiveJob live, long now) {
     adopt(live, now);
     if (live.run.stopping()) {
@@ -256,8 +273,9 @@ final class JobTable {
     }
   }
 
-  /// Adopts each inherited attempt of the current stage whose piece is still waiting, and rejects
-  /// the others.
+  /// Adopts each inherited attempt of the current stage whose piece is still waiting. The other
+  /// attempts of the current and earlier stages are rejected. Attempts of later stages are left for
+  /// a later call, unless the job has ended.
   private void adopt(LiveJob live, long now) {
     StageRun stage = live.run.stage();
     List<InheritedAttempts.Item> adopted = new ArrayList<>();
@@ -359,8 +377,11 @@ final class JobTable {
     return attempts.report(from, report, this::learn, now);
   }
 
-  /// Maintains a job between catalog actions: applies the current volume map, reruns tasks whose
-  /// outputs are lost, and does any work that was waiting for a timer or the catalog.
+  /// Maintains a job between catalog actions. It gives up tasks that have crashed too many workers,
+  /// and stops a workflow step whose lease has expired because no client is waiting for it. It also
+  /// reruns the tasks whose results came from distrusted volunteers, or whose outputs are lost.
+  ///
+  /// @param locations the current locations of the volumes that hold the data
   void maintain(LiveJob live, VolumeLocations locations, long now) {
     live.missingAttempts.setAsideCrashingTasks(live.run, now);
     if (live.lease.expired(now)) {
@@ -397,8 +418,9 @@ final class JobTable {
     return results;
   }
 
-  /// Recomputes the unchecked pieces that came from volunteers who have since been suspended or
-  /// revoked.
+  /// Recomputes the pieces whose results were never checked and came from volunteer PCs that have
+  /// since been suspended or revoked. If a later stage was already combining those results, its
+  /// attempts are discarded.
   private void repeatDistrustedPieces(LiveJob live, long now) {
     boolean reducing = live.run.reducing();
     if (live.run.withdraw(trust::distrusts)) {
@@ -411,7 +433,8 @@ final class JobTable {
     }
   }
 
-  /// Returns the next catalog operation that a job needs.
+  /// Returns the next catalog operation that a job needs. If part of the job's complete result is
+  /// stored only on suspect nodes, the job waits, because that part may be about to be lost.
   CatalogAction action(LiveJob live, long now) {
     return live.hasOutputOnlyOnSuspectNodes(pool, now)
         ? new CatalogAction.Await()
@@ -428,8 +451,9 @@ final class JobTable {
     }
   }
 
-  /// Learns the program's cost from a result, and recuts the job's remaining input if different
-  /// piece sizes would be better.
+  /// Learns the program's cost from a result, and cuts the job's remaining input again if different
+  /// piece sizes would be better. Nothing is cut again while `probe()` is true, which means that
+  /// the cost is still being measured.
   private void learn(LiveJob live, TaskResult result) {
     OwnedProgram program = OwnedProgram.of(live.job.spec());
     if (result.stage() == 0) {
@@ -479,15 +503,16 @@ final class JobTable {
         InputPackingLimit.inputsPerPiece(job));
   }
 
-  /// Returns the piece sizes for a program. An instruction's measured startup cost is negligible
-  /// and mostly noise, so it is ignored. Otherwise the noise would move the piece boundaries, and a
-  /// result that depends on them would differ between runs.
+  /// Returns the piece sizes for a program, based on its measured costs. An instruction (a built-in
+  /// or plug-in program) has a negligible startup cost, so the measurement is mostly noise and is
+  /// ignored. Otherwise the noise would move the piece boundaries, and a result that depends on
+  /// them would differ between runs.
   PieceSizes sizes(OwnedProgram program) {
     PieceSizes sizes = costs.sizes(program.costName());
     return switch (program.program()) {
       case Program.Instruction _ -> sizes.withoutMinimum();
-      // Each piece writes a sorted run with most of the keys, and each reducer reads from every
-      // run.
+      // Use fewer, larger pieces when the output is grouped by key. Each piece writes a sorted run
+      // that contains most of the keys, and each reducer reads from every run.
       case Program.Executable command when command.settings().byKey() -> sizes.coarser();
       case Program.Executable _ -> sizes;
     };

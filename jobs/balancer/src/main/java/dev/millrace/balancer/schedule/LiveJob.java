@@ -41,16 +41,21 @@ import java.util.concurrent.locks.Condition;
 import java.util.stream.Collectors;
 
 /// The in-memory state of a job that is running on this balancer (job scheduler). Its mutable
-/// fields are guarded together with the [JobTable].
+/// fields are guarded by the same lock as the [JobTable].
 ///
-/// A job runs in *stages*. The first has one task for each *piece* of the input, and later ones
-/// combine the earlier results. An *attempt* is one execution of a task on a worker.
+/// A job runs in *stages*. The first, stage 0, has one task for each *piece* of the input, and
+/// later ones combine the earlier results. An *attempt* is one execution of a task on a worker, and
+/// an *order* is the message that tells the worker to start it. A result is *recorded* once it is
+/// saved in the catalog.
 final class LiveJob {
   /// The job as it was when it began to run here.
   final Job job;
 
   final JobRun run;
+
+  /// The job's specification and inputs, as they were checked when the job was accepted.
   final Admitted admitted;
+
   final Call call;
   final InputLayout layout;
 
@@ -66,10 +71,10 @@ final class LiveJob {
   /// This condition is signalled whenever the job changes.
   final Condition changed;
 
-  /// The sizes that were used to cut the job's pieces.
+  /// The sizes that were used to split the job's input into pieces.
   PieceSizes sizes;
 
-  /// The number of slots for which the job's pieces were cut.
+  /// The number of task slots that was assumed when the input was split into pieces.
   int cutForSlots;
 
   final JobProgram program;
@@ -105,13 +110,15 @@ final class LiveJob {
   /// An attempt whose result was accepted.
   record AcceptedAttempt(AttemptId attempt, TaskResult result) {}
 
-  /// Recorded results of stages that have not begun since the node started.
+  /// The results of later stages that were recorded before this node started. When such a stage
+  /// begins, its tasks that have a result here are not run again.
   private final List<TaskResult> recorded;
 
   /// Whether the output of the latest stage is the job's result.
   private boolean isFinalStage;
 
-  /// The results of all pieces, once their reduction has begun.
+  /// The results of all pieces, which are the input of the reduction stage. Empty until that stage
+  /// begins.
   private List<TaskResult> reduced = List.of();
 
   private long seenRevision = -1;
@@ -158,8 +165,8 @@ final class LiveJob {
     return program.options().volunteers().wanted();
   }
 
-  /// Returns those of the given workers that may run this piece in the current stage. Only jobs
-  /// that use volunteers have restrictions.
+  /// Returns the workers in `among` that may run this piece in the current stage. Only jobs that
+  /// use volunteers (untrusted PCs that contribute CPU time) have restrictions.
   List<WorkerLoad> eligibleWorkers(Piece piece, List<WorkerLoad> among) {
     TaskId task = new TaskId(run.stage().stage(), piece.task());
     return usesVolunteers()
@@ -181,8 +188,11 @@ final class LiveJob {
     return run.stage().stage() == 0 ? locality.holders(piece) : Set.of();
   }
 
-  /// Returns how many more workers may die while running a task before the task is failed. Workers
-  /// that are running it now count as dead, unless they were already silent when they received it.
+  /// Returns how many more workers may die while running a task before the task fails.
+  ///
+  /// Each attempt that is running now counts as one death already, because its worker may still
+  /// die. The exception is an attempt on a suspect (unresponsive) worker that isn't `blamed`: that
+  /// attempt wasn't computing when the worker stopped responding, so it can't be the cause.
   int deathsLeft(int task) {
     int left = run.rule().maxWorkerDeaths() - run.stage().history(task).deaths();
     for (LiveAttempt attempt : attemptsOf(task)) {
@@ -191,8 +201,8 @@ final class LiveJob {
     return left;
   }
 
-  /// Whether the job's result is complete, but part of it is stored only on nodes that may be about
-  /// to be declared lost.
+  /// Whether the job's result is complete and is being published, but part of it can't be read
+  /// without suspect nodes. Such nodes have stopped responding, and may soon be declared lost.
   boolean hasOutputOnlyOnSuspectNodes(WorkerPool pool, long now) {
     if (!run.publishing() || run.cancelled()) {
       return false;
@@ -265,8 +275,8 @@ final class LiveJob {
     return parts;
   }
 
-  /// Starts the reduction stage, whose single task computes the job's result from the states of the
-  /// pieces.
+  /// Starts the reduction stage, whose single task merges the partial results of the pieces into
+  /// the job's result.
   void beginReduction(List<TaskResult> pieces) {
     reduced = pieces;
     begin(1, true, pieces);
@@ -307,7 +317,8 @@ final class LiveJob {
         Optional.of(job.id()));
   }
 
-  /// The time since this method first saw the job's current revision.
+  /// Returns how long the job has been unchanged, measured from the first call that saw its current
+  /// revision.
   long quietNanos(long now) {
     if (seenRevision != run.revision()) {
       seenRevision = run.revision();

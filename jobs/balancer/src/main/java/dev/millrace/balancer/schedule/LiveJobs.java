@@ -57,8 +57,8 @@ import java.util.stream.Stream;
 public final class LiveJobs implements AutoCloseable {
   private static final long CANCEL_WAIT_NANOS = 10_000_000_000L;
 
-  /// A job that doesn't change is checked after a tenth of the time since its last change, but at
-  /// least once per second. Task reports wake its driver immediately.
+  /// The driver checks an idle job after a tenth of the time since the job's last change, but at
+  /// least once per second. Task reports wake the driver immediately.
   private static final int QUIET_TICK_DIVISOR = 10;
 
   private static final long MAX_QUIET_TICK_NANOS = 1_000_000_000L;
@@ -83,11 +83,9 @@ public final class LiveJobs implements AutoCloseable {
   private final Set<Thread> drivers = ConcurrentHashMap.newKeySet();
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// The lock guards the table and all its jobs.
   @GuardedBy("lock")
   private final JobTable table;
 
-  /// @param epoch the balancer's epoch, or 0 on a standalone node
   public LiveJobs(Catalog catalog, Workers workers, long epoch, IdSource ids, Clock clock) {
     this.ids = ids;
     this.outputs = new OutputPublisher(catalog, ids);
@@ -114,7 +112,7 @@ public final class LiveJobs implements AutoCloseable {
       WorkerOffer offer = worker.offer();
       apply((jobs, now) -> {
         boolean joins = connected.put(offer.node(), worker) == null;
-        // Done under the lock, so that no report overtakes the list of held attempts.
+        // Done under the lock, so that the held attempts are processed before any report.
         worker.reportTo(report -> report(offer.node(), report));
         jobs.onWorkerOffer(offer, joins ? worker.heldAttempts() : List.of(), now);
       });
@@ -195,7 +193,7 @@ public final class LiveJobs implements AutoCloseable {
     jobs.place(clock.nanoTime());
   }
 
-  /// Queues a directive, unless the worker is lost. Its attempts are rejected when it returns.
+  /// Queues a directive, unless the worker is lost. If it returns, its attempts are rejected.
   private void send(WorkerDirective directive) {
     Worker worker = connected.get(directive.worker());
     if (worker != null) {
@@ -253,7 +251,7 @@ public final class LiveJobs implements AutoCloseable {
     update(jobs -> jobs.learnCostsFromHistory(program, pieces));
   }
 
-  /// Returns the cutter for a job's inputs.
+  /// Returns the `PieceCutter` that splits a job's inputs into pieces.
   ///
   /// @param layout all or some of the job's inputs, treated as if they were the only ones
   public PieceCutter cutter(JobId job, Admitted admitted, InputLayout layout) {
@@ -366,7 +364,6 @@ public final class LiveJobs implements AutoCloseable {
     });
   }
 
-  /// A state transition applied to a [JobRun].
   interface StateChange {
     void apply(JobRun run, long nowNanos);
   }
@@ -523,12 +520,12 @@ public final class LiveJobs implements AutoCloseable {
     return locked(_ -> live.run.ended() ? List.of() : live.run.batch());
   }
 
-  /// Whether the job's results may have to replace recorded ones.
+  /// Whether task outputs were lost, so that new results may have to replace recorded ones.
   boolean outputsLost(LiveJob live) {
     return locked(_ -> live.run.outputsLost());
   }
 
-  /// Returns the changes of the job's history that the catalog lacks.
+  /// Returns the changes to the job's history that are not saved in the catalog yet.
   JobHistory unsaved(LiveJob live) {
     return locked(_ -> live.run.attempts().unsaved());
   }
@@ -571,7 +568,6 @@ public final class LiveJobs implements AutoCloseable {
     return recorded.with(JobSpread.stopped(sums.nodes()));
   }
 
-  /// Jobs that have not ended.
   public List<JobId> unfinished() {
     return locked(jobs -> jobs.all().stream().map(live -> live.job.id()).toList());
   }

@@ -6,13 +6,16 @@ import dev.millrace.model.task.Resources;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides which workers have enough free memory and cores for a task of a shell command. Pure.
+/// Decides which workers have enough free memory and cores for a task of a shell command. It has no
+/// state or side effects.
 ///
 /// Each such task reserves its resources with a `ResourceClaim`. The workers enforce the
 /// reservations, because only they know all the commands on their machine. This rule predicts their
-/// decisions, so that tasks go where they can start. If no worker has enough free resources, each
-/// accepts one task that waits there. That task keeps later ones from taking resources as they
-/// become free, while the worker can still accept other work that can run.
+/// decisions, so that tasks go where they can start.
+///
+/// If no worker has enough free resources, each worker accepts one task, which waits there. As
+/// resources become free, the waiting task keeps later tasks from taking them. Meanwhile, the
+/// worker can still accept other work that is able to run.
 final class ResourceRule {
   private ResourceRule() {}
 
@@ -30,7 +33,8 @@ final class ResourceRule {
             .toList();
   }
 
-  /// Whether a task of this job would get its reservation at once.
+  /// Whether a task of this job would get its reservation at once. This is tested with a trial
+  /// claim, which `Long.MAX_VALUE` places behind all existing claims.
   static boolean hasFreeResources(LiveJob live, WorkerLoad worker) {
     return !live.runsCommands()
         || new ResourceClaim(Long.MAX_VALUE, demand(live), false)

@@ -8,22 +8,26 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Decides which running tasks get an additional (speculative) attempt on another worker. Pure.
+/// Decides which running tasks get an additional (speculative) attempt on another worker. An
+/// *attempt* is one execution of a task. This class has no state or side effects.
 ///
-/// - If all workers running a task are suspect (not responding), the task gets another attempt
-///   immediately, even if that attempt has to share a slot.
+/// If all workers running a task are suspect (not responding), the task gets another attempt
+/// immediately, even if that attempt has to share a slot.
 ///
-/// - A straggler gets another attempt if its job has no waiting task and a slot is free. A
-///   straggler has run for [#STRAGGLER_NANOS], and twice as long as the median of its stage. These
-///   attempts use at most a tenth of all slots, or one slot.
+/// A *straggler* is an attempt that has run for longer than [#STRAGGLER_NANOS], and for more than
+/// twice the median time of its stage. Its task gets another attempt if the job has no waiting task
+/// and a slot is free. These extra attempts use at most a tenth of all slots, but one is always
+/// allowed. There are four special cases:
 ///
-/// - An attempt that is only storing its output isn't a straggler. Its transfers time out if they
-///   make no progress, and a second attempt would send the same bytes over the same network links.
+/// - An attempt that is only storing its output (`holdsPlace` is false) isn't a straggler. Its
+///   transfers time out if they make no progress, and a second attempt would send the same bytes
+///   over the same network links.
 ///
-/// - While no median is known, a volunteer's attempt becomes a straggler after [#VOLUNTEER_NANOS].
+/// - While no median is known, an attempt on a volunteer (a PC outside the cluster) becomes a
+///   straggler after [#VOLUNTEER_NANOS].
 ///
-/// - An attempt that is waiting for memory or cores also counts as a straggler, because another
-///   worker may have them.
+/// - An attempt that is waiting for memory or cores counts as a straggler regardless of the median,
+///   because another worker may have those resources.
 ///
 /// - A workflow step that has started is never a straggler, because it should run only once.
 final class SpeculativeAttempts {

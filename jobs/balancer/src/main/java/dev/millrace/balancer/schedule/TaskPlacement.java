@@ -17,14 +17,16 @@ import java.util.Set;
 /// Decides which piece of one job's input a worker gets as its next task. It has no threads or
 /// clock, and is not thread-safe.
 ///
-/// A worker gets the first waiting piece whose input it stores, or whose input no eligible worker
-/// stores. If there is no such piece, it waits briefly in case a worker that stores the input
-/// becomes free (delay scheduling: Zaharia et al., 2010). It then takes remote pieces until it
-/// finds a local one again, so a worker without any data waits only once.
+/// A piece is *local* to a worker that stores its input, and *remote* to other workers. A worker
+/// gets the first waiting piece that is local to it, or that isn't local to any eligible worker. If
+/// there is no such piece, the worker waits briefly in case a worker that stores the input becomes
+/// free (delay scheduling: Zaharia et al., 2010). After this *locality wait*, it takes remote
+/// pieces without further delay until it finds a local one again. A worker that stores no data
+/// therefore waits only once.
 ///
 /// A task avoids the workers on which it has failed, as long as there is an alternative. The whole
-/// job avoids a worker for a while after an attempt was lost there, because a worker with a full
-/// disk fails fast and would otherwise be offered every piece.
+/// job avoids a worker for a while after an attempt (one execution of a task) was lost there,
+/// because a worker with a full disk fails fast and would otherwise be offered every piece.
 final class TaskPlacement {
   /// How many waiting pieces are searched for a local one. Even with the smallest pieces, this
   /// covers several 64 MiB sections of the input.
@@ -66,8 +68,9 @@ final class TaskPlacement {
     List<WorkerLoad> capable = pool.workersThatCanRun(live.program);
     List<WorkerLoad> firstAttemptWorkers =
         ResourceRule.eligible(live, preferred(capable, RetryHistory.NONE, now));
-    // While the job's speed is still being measured, run pieces in order. The input is split again
-    // afterwards, which is possible only after the last started piece.
+    // While the job's speed is still being measured, run the pieces in order. The input will be
+    // split again once the speed is known, and only the part beyond the last started piece can be
+    // split again.
     int left = live.sizes.probe() && !stage.hasMeasuredPace() ? 1 : LOOK_AHEAD;
     Piece remote = null;
     for (Iterator<Piece> pieces = stage.waiting().iterator(); left > 0 && pieces.hasNext(); ) {
@@ -129,10 +132,12 @@ final class TaskPlacement {
     return others.isEmpty() ? workers : others;
   }
 
-  /// Returns the workers that may run a task that is suspected of crashing workers. If one more
-  /// crash would make the job give up on the task, its attempt never shares a worker with another
-  /// such attempt, and avoids the balancer's node if possible. If no crash is left to spare, no
-  /// worker is returned.
+  /// Returns the workers that may run a task, given how many more worker crashes the task may cause
+  /// before it fails.
+  ///
+  /// If more than one crash is left, all the given workers qualify. If exactly one is left, the
+  /// attempt is *on trial*: it must not share a worker with another attempt that is on trial, and
+  /// it avoids the balancer's node if possible. If none is left, no worker qualifies.
   private List<WorkerLoad> workersForRiskyTask(
       Piece piece, List<WorkerLoad> workers, WorkerPool pool) {
     int crashesLeft = live.deathsLeft(piece.task());

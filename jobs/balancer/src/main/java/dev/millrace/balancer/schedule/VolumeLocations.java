@@ -38,8 +38,9 @@ final class VolumeLocations {
             .collect(Collectors.toSet());
   }
 
-  /// Returns this map updated with volumes that were just read from the catalog. Only those can
-  /// count as lost, because a volume that was read earlier may have come back since.
+  /// Returns this map updated with volumes that were just read from the catalog. Only the volumes
+  /// in `read` can count as lost, because a volume that was lost at an earlier read may have come
+  /// back since.
   VolumeLocations with(Collection<Volume> read) {
     return new VolumeLocations(volumesById, read);
   }

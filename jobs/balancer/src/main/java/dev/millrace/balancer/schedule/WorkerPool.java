@@ -17,10 +17,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// The workers that the balancer knows, with their current load, and the nodes that it has recently
-/// lost. Not thread-safe. Times are nanoseconds of one monotonic clock.
+/// The workers that the balancer (job scheduler) knows, with their current load, and the nodes that
+/// it has recently lost. A *slot* is a worker's capacity to run one task. External ("foreign")
+/// workers are those that connect through a gateway. Not thread-safe. Times are nanoseconds of one
+/// monotonic clock.
 final class WorkerPool {
-  /// How long after a node is lost the volume map may take to show which volumes were lost with it.
+  /// The time to allow, after a node is lost, for the volume map to show which volumes were lost
+  /// with the node.
   static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /// The maximum number of problems to report. They are sent to the leader with the balancer's
@@ -33,7 +36,7 @@ final class WorkerPool {
   private final Map<NodeId, WorkerLoad> workers = new LinkedHashMap<>();
   private final Map<NodeId, Long> lostNanos = new HashMap<>();
 
-  /// The node of the balancer, if it has one.
+  /// The node on which the balancer runs, or an empty set if it has no node.
   private final Set<NodeId> balancerNode;
 
   WorkerPool(Optional<NodeId> here) {
@@ -90,7 +93,8 @@ final class WorkerPool {
     return usable(worker -> worker.offer.canRun(program));
   }
 
-  /// Describes which workers can run a job, if only some of the usable ones can.
+  /// Returns a message that lists the workers that can run a job. Returns empty if all usable
+  /// workers can run it, or if none can.
   Optional<String> describeRestriction(JobProgram program) {
     List<NodeId> able = workersThatCanRun(program).stream().map(WorkerLoad::node).toList();
     // An external worker runs only its own program, so it isn't counted as unable.
@@ -130,7 +134,8 @@ final class WorkerPool {
     return slots;
   }
 
-  /// The nodes that are suspect, or were lost less than [#SETTLE_NANOS] ago.
+  /// Returns the nodes that are suspected to have failed, or were lost less than [#SETTLE_NANOS]
+  /// ago.
   Set<NodeId> suspectNodes(long now) {
     lostNanos.values().removeIf(since -> now - since >= SETTLE_NANOS);
     Set<NodeId> nodes = new HashSet<>(lostNanos.keySet());

@@ -77,6 +77,8 @@ record ZipAssembly(int tasks) implements Stage {
     return joined;
   }
 
+  /// Reads the table of fragments that follows the deflated bytes in one part, which is the output
+  /// of one first-stage task. That task's state holds the offset of the table.
   private static List<Fragment> fragments(StageInput input, int part) throws IOException {
     long position = ByteBuffer.wrap(input.parts().get(part).state().toArray()).getLong();
     DataInputStream table = open(input, part, position);

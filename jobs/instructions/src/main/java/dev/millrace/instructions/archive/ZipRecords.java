@@ -12,9 +12,9 @@ import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.zip.ZipEntry;
 
-/// The headers and the end of a ZIP archive, by sections 4.3 and 4.5.3 of PKWARE's APPNOTE. ZIP64
-/// is used only where a value needs it. Names are UTF-8, and Info-ZIP's extended timestamp gives
-/// each time in UTC.
+/// Encodes the headers and end records of a ZIP archive, as specified in sections 4.3 and 4.5.3 of
+/// PKWARE's APPNOTE. ZIP64 is used only where a value needs it. Names are UTF-8, and Info-ZIP's
+/// extended timestamp gives each time in UTC.
 final class ZipRecords {
   private static final int LOCAL_HEADER = 0x04034b50;
   private static final int CENTRAL_HEADER = 0x02014b50;
@@ -74,7 +74,7 @@ final class ZipRecords {
     ByteBuffer end = buffer(0);
     if (count >= MAX_16 || offset + sizeBytes >= MAX_32) {
       end.putInt(ZIP64_END).putLong(ZIP64_END_REST_BYTES).putShort(MADE_ON_UNIX);
-      end.putShort(ZIP64_VERSION).putLong(0); // the numbers of two disks
+      end.putShort(ZIP64_VERSION).putLong(0); // two disk numbers, both 0
       end.putLong(count).putLong(count).putLong(sizeBytes).putLong(offset);
       end.putInt(ZIP64_LOCATOR).putInt(0).putLong(offset + sizeBytes).putInt(1);
     }

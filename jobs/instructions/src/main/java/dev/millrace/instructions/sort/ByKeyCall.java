@@ -23,14 +23,17 @@ import java.util.StringJoiner;
 /// equal keys are adjacent, and passes them to the reducer. A line's key is its text before the
 /// first separator.
 ///
-/// The first-stage tasks write sorted runs as [CountedLines]. Later stages merge these runs as in
-/// an ordinary sort, and each task of the last stage passes one range of keys to the reducer.
+/// The first-stage tasks write *runs* (sorted sequences of lines) in the format of [CountedLines].
+/// Later stages merge these runs as in an ordinary sort, and each task of the last stage passes one
+/// range of keys to the reducer.
 ///
 /// @param chosenSeparator the separator that the user specified, or an empty string for the
 ///   default, a tab
 record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reducer)
     implements Call, StagePlan {
-  /// A task sets this counter if every line in its output contains the separator.
+  /// A task sets this counter if every line in its output contains the separator. If all tasks set
+  /// it, the key ranges of the next stage can have more precise boundaries (see
+  /// `CountedLines.keyStart`).
   private static final String ALL_SEPARATED = "all lines separated";
 
   private byte separator() {
@@ -62,8 +65,9 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
               sort.write(entries, run);
               return run.finish();
             });
-    // Workers of release 0.5 ignore this counter. It is not set for the default separator, so that
-    // old and new workers compute the same key ranges.
+    // The `ALL_SEPARATED` counter affects the key ranges, but workers of release 0.5 ignore it. It
+    // is therefore not set for the default separator, so that old and new workers compute the same
+    // ranges.
     if (!chosenSeparator.isEmpty() && survey.allSeparated()) {
       context.addToCounter(ALL_SEPARATED, 1);
     }

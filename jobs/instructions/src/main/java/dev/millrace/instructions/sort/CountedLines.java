@@ -9,15 +9,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Writes a sorted run in which adjacent equal lines are stored once, prefixed by a repeat count.
-/// Used by a single task.
+/// Writes a run (a sorted sequence of lines) in which adjacent equal lines are stored once,
+/// prefixed by a repeat count. Used by a single task.
 ///
 /// ```
 /// 1nnnnnnn 1nnnnnnn  text  line feed
 /// ```
 ///
-/// Neither byte of the count can look like a line feed, so such a run can be searched and merged
-/// like any other. Consecutive counted lines may still have the same text.
+/// Each byte of the count holds seven bits and has its top bit set, so it can't look like a line
+/// feed. Such a run can therefore be searched and merged like any other. The count is limited, so
+/// consecutive counted lines may still have the same text.
 final class CountedLines implements LineSink {
   static final int COUNT_BYTES = 2;
 
@@ -95,12 +96,18 @@ final class CountedLines implements LineSink {
     return count(bytes, start) * (end - start - COUNT_BYTES);
   }
 
-  /// Returns a range boundary at or before `line` that does not separate lines with the same key.
+  /// Returns a boundary between two tasks' ranges that is at or before `line`, and does not
+  /// separate lines with the same key.
   ///
-  /// All lines that begin with `a,` are adjacent, so the boundary is normally the text before the
-  /// separator. A line `a` without a separator has the same key, but `a b,` sorts between the two.
-  /// If such lines may exist, the boundary is therefore also truncated before any byte that is
-  /// lower than the separator.
+  /// Suppose that the separator is a comma and the key is `a`. All lines that begin with `a,` are
+  /// adjacent, so the boundary is normally the line's text before the separator.
+  ///
+  /// However, the line `a`, which has no separator, also has that key. The order is then `a`, `a
+  /// b,1`, `a,1`, because a space is lower than a comma, and a boundary at `a b` would split the
+  /// key `a`. If lines without a separator may exist, the boundary is therefore also cut before the
+  /// first byte that is lower than the separator.
+  ///
+  /// @param allSeparated whether every line is known to contain the separator
   static LinePrefix keyStart(LinePrefix line, byte separator, boolean allSeparated) {
     byte[] text = text(line);
     int end = 0;

@@ -6,26 +6,30 @@ import dev.millrace.program.TaskContext;
 /// Sorts a block of lines in memory, by moving their [Entries]. Used by a single task.
 ///
 /// [LineOrder] encodes each line as a sequence of 64-bit *words* that sort in the same order as the
-/// lines, and a *position* identifies one word in that sequence. This is a most-significant-digit
-/// radix sort over those words. A *group* is a range of entries that agree in all earlier words,
-/// and each entry caches its line's word at the group's current position. So most comparisons and
-/// moves read and write only entries, in sequence:
+/// lines, and a *position* identifies one word in that sequence. This class is a
+/// most-significant-digit radix sort over those words.
 ///
-/// - a large group is distributed by the highest byte in which its words differ (McIlroy, Bostic
-///   and McIlroy 1993, "American flag sort");
-/// - a medium one is partitioned around a word into less, equal and greater (Bentley and Sedgewick
-///   1997, "multikey quicksort"; with the words cached as by Ng and Kakimoto 2008);
-/// - a small one is sorted with an insertion sort.
+/// A *group* is a range of entries whose lines agree in all words before some position. Each entry
+/// caches its line's word at that position, so most comparisons and moves access only the entries,
+/// sequentially, and not the lines. The method depends on the group's size:
 ///
-/// The entries of a group with equal words then get their next word. A tiny group is sorted instead
-/// with an insertion sort that compares whole lines. From the eighth word of a key on, the text
-/// that all lines of the group have in common is skipped at once. So lines that share megabytes of
-/// text cost one comparison, not one step for each word.
+/// - A large group is distributed by the highest byte in which its words differ (McIlroy, Bostic
+///   and McIlroy 1993, "American flag sort").
+/// - A medium group is partitioned around a pivot word into less, equal and greater (Bentley and
+///   Sedgewick 1997, "multikey quicksort"; with the words cached as by Ng and Kakimoto 2008). If
+///   the partitions are repeatedly unbalanced, the radix sort takes over.
+/// - A small group is sorted with an insertion sort.
+///
+/// Entries whose words are equal then form a new group, and load their next word. There are two
+/// shortcuts. If the new group is tiny, it is finished with an insertion sort that compares whole
+/// lines. Once the first eight words of a key have been compared, the sort skips all text that the
+/// group's lines have in common. Lines that share megabytes of text therefore cost one comparison,
+/// not one step for each word.
 ///
 /// Each step reads each of a group's lines once. A new group is either at most half as large as the
-/// group that it came from, or one byte of a word further on. When quicksort partitions badly, the
-/// radix sort takes over. The largest part of a group is sorted in a loop and the others by
-/// recursion, so the stack depth is at most the binary logarithm of the number of lines.
+/// group that it came from, or its lines are known to agree in one more byte. The largest part of a
+/// group is sorted in a loop and the others by recursion, so the stack depth is at most the binary
+/// logarithm of the number of lines.
 final class EntrySort {
   private static final int TINY_GROUP = 8;
   private static final int SMALL_GROUP = 16;
@@ -34,8 +38,8 @@ final class EntrySort {
   private static final int DIGITS = 256;
   private static final int DIGIT_MASK = DIGITS - 1;
 
-  /// A special position at which an entry's word is its line's start offset. No two such words are
-  /// equal, and they sort in input order.
+  /// A special position that is used to break ties. At this position, each entry's word is its
+  /// line's start offset, so no two words are equal and the lines sort in input order.
   private static final int INPUT_ORDER = LineOrder.END - 1;
 
   /// The start offset that marks an entry whose line is omitted.
@@ -158,9 +162,11 @@ final class EntrySort {
     }
   }
 
-  /// Loads the next word that can differ into entries that agree in all words up to `position`.
+  /// Advances a range of entries that agree in all words up to and including `position`. Normally,
+  /// this loads each entry with the next word that can differ. A tiny range is sorted completely
+  /// instead, and if no words remain, the tie rule is applied.
   ///
-  /// @return that word's position, or [LineOrder#END] if nothing is left to sort
+  /// @return the position of the loaded word, or [LineOrder#END] if nothing is left to sort
   private int nextPosition(int from, int to, int position) {
     Check.that(position != INPUT_ORDER, "two lines begin at %d", entries.start(from));
     int next = order.next(position, entries.word(from));

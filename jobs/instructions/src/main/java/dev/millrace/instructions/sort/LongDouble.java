@@ -17,14 +17,13 @@ import java.nio.charset.StandardCharsets;
 /// rounds to the even significand, so it compares equal to 2^64. `18446744073709551618` compares
 /// greater. As doubles, all three would be equal.
 final class LongDouble {
-  /// The rank of a parsed value in the order of `sort -g`. It is an unsigned number, split into its
-  /// upper 63 bits and the remaining lower bits.
+  /// A parsed value's rank in the order of `sort -g`. The rank is an unsigned number, split into
+  /// its upper 63 bits and the remaining lower bits. From lowest to highest:
   ///
-  /// ```
-  /// no number   0
-  /// NaN         1, then its bits, in the order in which they are in memory
-  /// numbers     sign, exponent (15), fraction (63) as one number of 79 bits, complement below 0
-  /// ```
+  /// - Text that is not a number has the rank 0.
+  /// - A NaN has `upper` = 1, and `lower` holds its bits in the order in which they are in memory.
+  /// - A number has 79 bits: a leading 1, the exponent (15 bits) and the fraction (63 bits). For a
+  ///   negative number, all 79 bits are inverted.
   record Place(long upper, long lower) {}
 
   /// The number of significant digits that are kept. More are never needed, because the midpoint

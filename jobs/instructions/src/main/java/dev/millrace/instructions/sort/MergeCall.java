@@ -15,7 +15,8 @@ import java.io.OutputStream;
 import java.util.List;
 
 /// Implements `sort -m`, which merges sorted inputs. The result is the same as sorting them
-/// together. An unsorted input is rejected, because the merged output would not be in order.
+/// together. An unsorted input is rejected, because the merged output would not be in order. Each
+/// task checks that its part of the input is sorted, and then runs an ordinary sort.
 record MergeCall(SortCall sort) implements Call {
   @Override
   public Split split() {

@@ -7,12 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// Plans the stages of a distributed sort that merge sorted runs (blocks of lines that were each
-/// sorted in memory) into one. Each stage merges groups of adjacent runs. A group has as many runs
-/// as fit into a task's memory, but no more than are needed to finish in the remaining stages.
-/// Several tasks merge each group, each handling one key range. The last stage has a single group.
-/// Even a single run is copied by a last stage, because the job's result must be that stage's
-/// output.
+/// Plans the merge stages of a distributed sort. The first stage produces *runs*, which are blocks
+/// of lines that were each sorted in memory, and the merge stages combine them into one.
+///
+/// Each stage merges groups of adjacent runs. The runs of a group must fit into a task's memory
+/// together. Within that limit, groups are as small as they can be without adding a stage. Each
+/// group is divided into key ranges, and one task merges each range. The first key of a range is
+/// called a *splitter*.
+///
+/// The last stage has a single group. There is a last stage even if there is only one run, which it
+/// copies, because the job's result must be that stage's output.
 ///
 /// Each stage reads and writes all bytes once. The plan needs a few hundred bytes of memory for
 /// each run.

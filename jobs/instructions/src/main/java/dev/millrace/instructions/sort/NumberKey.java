@@ -1,18 +1,15 @@
 package dev.millrace.instructions.sort;
 
-/// The sort key for `sort -n`: the number at the start of the key's part of the line. It consists
-/// of blanks, a minus sign, digits, a point and more digits, any of which can be missing. Text
-/// without a number counts as 0. The comparison is exact for any number of digits.
-///
-/// There is one difference from GNU `sort` on processors where C's `char` is signed. There GNU
-/// `sort` skips bytes 0x80 between the digits, because its value for "no thousands separator"
-/// happens to be the same. Here such a byte ends the number, as in GNU `sort` on other processors.
-/// (In UTF-8, the byte before it has already ended the number.)
+/// The sort key for `sort -n`: the number at the start of the part of the line that is being
+/// compared. The number consists of blanks, a minus sign, digits, a point and more digits, any of
+/// which can be missing. Text without a number counts as 0. The comparison is exact for any number
+/// of digits.
 ///
 /// The number is encoded as 64-bit words that compare in numeric order. The first word begins with
-/// a 1 bit and the number of digits before the point (7 bits, or 127 and then 24 bits). Each digit
-/// then takes four bits, which hold its value plus 1. All bits after the last non-zero digit are
-/// zero. The words of a negative number are complemented. For example, in hexadecimal:
+/// a 1 bit, followed by the count of digits before the point in 7 bits. A count of 127 or more is
+/// written as 127, followed by the real count in 24 bits. Each digit then takes four bits, which
+/// hold its value plus 1. All bits after the last non-zero digit are zero. The words of a negative
+/// number are complemented. For example, in hexadecimal:
 ///
 /// ```
 /// 0        80 00000000000000
@@ -20,6 +17,11 @@ package dev.millrace.instructions.sort;
 /// 1500     84 26000000000000
 /// -1500    7b d9ffffffffffff
 /// ```
+///
+/// The byte 0x80 ends a number here. GNU `sort` does the same, except on processors where C's
+/// `char` is signed. There it skips 0x80 between digits, because it happens to use that value to
+/// mean "no thousands separator". This doesn't affect UTF-8 text, in which the byte before 0x80 has
+/// already ended the number.
 record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
   private static final int DIGIT_BITS = 4;
   private static final int DIGIT_MASK = 15;

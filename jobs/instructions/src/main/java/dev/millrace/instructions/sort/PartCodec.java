@@ -10,21 +10,23 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Encodes the state that a sorting task returns to the balancer: a description of each
-/// `SortedPart` (sequence of sorted lines) that it wrote, with samples of its keys. A prefix is the
-/// start of a line's sort key, as 64-bit words. Numbers are big-endian and unpadded, and their
-/// sizes in bytes are in parentheses:
+/// Encodes the state that a sorting task returns to the balancer (job scheduler). The state
+/// describes each `SortedPart` (sequence of sorted lines) that the task wrote, with samples of its
+/// keys. A *prefix* is the start of a line's sort key, as 64-bit words. Numbers are big-endian and
+/// unpadded, and their sizes in bytes are in parentheses:
 ///
 /// ```
 /// format (1)  then for each part:
 ///   group (4)  size (8)  longest line (4)  number of samples (4)
 ///   for each sample: offset (8)  prefix
 ///   prefix of the last line
-/// prefix: words shared with the previous prefix (1)  other words (1)  is whole key (1)  words (8)
+/// prefix: number of words shared with the previous prefix (1)  number of other words (1)
+///   whether it is the whole key (1)  the other words (8 each)
 /// ```
 ///
-/// Format 2 is for [CountedLines], in which repeated lines are stored once with a count. There,
-/// each size and offset is followed by its equivalent in the expanded text (8).
+/// Format 1 is for plain lines. Format 2 is for [CountedLines], in which repeated lines are stored
+/// once with a count. In format 2, each size and offset is followed by 8 more bytes, which hold the
+/// corresponding size or offset in the expanded text.
 final class PartCodec {
   /// The largest size of a task's state.
   static final int MAX_BYTES = (int) ByteUnits.MIB;

@@ -5,18 +5,22 @@ import java.util.List;
 
 /// Merges sorted runs of lines, whose readers share one array. It uses a tree of losers with
 /// offset-value codes (Knuth, *The Art of Computer Programming*, vol. 3, section 5.4.1; Conner
-/// 1977, Graefe and Do 2022). Lines are compared as sequences of 64-bit words, and a position
-/// identifies one of those words (see `LineOrder`). Used by a single task.
+/// 1977, Graefe and Do 2022). Used by a single task.
 ///
-/// For each run's current line, the merge stores the first position at which the line differs from
-/// the last winner, and its word at that position. The last winner sorts before all these lines. Of
-/// two lines, the one that differs at the later position is closer to the winner, and therefore
-/// comes first. If the positions are equal, the line with the smaller word comes first. Only if the
-/// words are also equal are the lines themselves compared, from that position on. The loser's
-/// position and word are then relative to the line that it lost to, which will be the last winner
-/// when the loser is next compared.
+/// Lines are compared as sequences of 64-bit words, and a *position* identifies one of those words
+/// (see `LineOrder`). The *last winner* is the line that the merge chose most recently, so no
+/// remaining line sorts before it. Each run's current line has a *code*: the first position at
+/// which it differs from the last winner (`differsAt`), and its word at that position (`words`).
+/// The position `LineOrder.END` means that the lines are equal, so a duplicate is recognized
+/// without a comparison.
 ///
-/// As a result, a line that equals the last winner is recognized without a comparison.
+/// Codes decide most matches. With letters standing for words, suppose that the last winner is
+/// `abc`. Then `abd` comes before `acc`, because it differs from the winner at a later position.
+/// And `abd` comes before `abe`, because it has the smaller word at the same position.
+///
+/// Only if two codes are equal are the lines themselves compared, from that position on. The loser
+/// then gets a new code, relative to the line that beat it. That line will be the last winner by
+/// the time the loser is next compared.
 final class RunMerge {
   /// The position that marks an exhausted run. It is lower than any real position, so the run
   /// always loses.
@@ -32,8 +36,9 @@ final class RunMerge {
   private final int[] differsAt;
   private final long[] words;
 
-  /// The run that lost at each node. Node 1 is the root, and the nodes from the number of runs on
-  /// are the runs themselves.
+  /// The tree of losers: for each inner node, the index of the run that lost the match there. Node
+  /// 1 is the root, and node `n` has the children `2n` and `2n + 1`. Run `i` is the leaf
+  /// `runs.length + i`.
   private final int[] losers;
 
   /// @param runs at least one, in the order of the input, and positioned before their first line

@@ -56,7 +56,8 @@ final class RunReader {
 
   /// Moves to the next line.
   ///
-  /// @return false if there are no more lines, in which case `previous` refers to the last line
+  /// @return false if there are no more lines, in which case `previousStart()` refers to the last
+  ///   line
   boolean next() {
     previous = start;
     start = end;

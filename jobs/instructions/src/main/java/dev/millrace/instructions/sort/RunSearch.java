@@ -10,8 +10,11 @@ import java.util.Optional;
 
 /// Finds the bytes of a sorted run that hold a given key range, so that a merging task reads only
 /// those. A run is stored as one or more parts in the outputs of earlier tasks, and a `Place`
-/// locates such a part. The search narrows the range using the part's key samples, bisects down to
-/// one storage frame, and then scans that frame line by line. Used by a single task.
+/// locates such a part. A bound of the range is a `LinePrefix`, which is the start of a line's sort
+/// key. Used by a single task.
+///
+/// To find a bound, the search first narrows the range using the part's key samples. It then
+/// bisects down to one storage frame, and scans that frame line by line.
 final class RunSearch {
   private final RunReader reader;
   private final byte[] memory;

@@ -108,6 +108,9 @@ final class SortArguments {
     separator = given;
   }
 
+  /// Builds the line order, following the rules of GNU `sort`. A key without options of its own
+  /// uses the global options. Lines with equal keys are finally compared as whole lines, unless
+  /// `-s` or `-u` was given.
   LineOrder order() {
     List<Directed> order = new ArrayList<>();
     for (KeyText.Typed key : keys) {

@@ -13,13 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The first stage of a sort job, which sorts the lines of all inputs together. `MergePlan` plans
-/// the later stages.
+/// The first stage of a sort job. A sort job sorts the lines of all its inputs together, and
+/// `MergePlan` plans its later stages.
 ///
-/// Each task reads its piece of the input once and writes it once, as one or more sorted runs. A
-/// run has as many lines as fit into the task's memory, with 12 more bytes for each line. The state
-/// that the task returns lists the positions of its runs and samples of their keys, about 1 KiB for
-/// each run.
+/// Each task reads its piece (its share of the input) once, and writes it once, as one or more
+/// sorted runs. A run has as many lines as fit into the task's memory, where each line also needs a
+/// 12-byte *entry* by which it is sorted. The task returns a *state*, which lists the positions of
+/// its runs and samples of their keys, and takes about 1 KiB for each run.
 record SortCall(LineOrder order, SortLimits limits, SortMemory memory) implements Call {
   /// Unless its lines are very short, a piece can be sorted as a single run with this many times
   /// its size in memory.

@@ -4,15 +4,16 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
 import dev.millrace.base.Limits;
 
-/// The size limits of a sort. A job's merge plan depends on all of them except the first, so they
-/// must be the same on every node that runs the job's tasks, and each time the plan is computed.
+/// The size limits of a sort. A job's merge plan depends on all of them except `longestLineBytes`.
+/// They must therefore be the same on every node that runs the job's tasks, and each time the plan
+/// is computed.
 ///
 /// @param longestLineBytes the maximum line length; longer lines are rejected
-/// @param stepBytes the minimum size of a read from a run
+/// @param stepBytes the minimum size of a read from a sorted run
 /// @param mergeBytes the maximum memory that a merging task needs
 /// @param minRangeBytes the minimum size of the key range that one task merges
 /// @param maxRangeBytes the maximum size of such a range, if the keys allow it
-/// @param sampleBytes the distance between two samples of a run
+/// @param sampleBytes the distance between two sampled lines of a run
 record SortLimits(
     int longestLineBytes,
     int stepBytes,

@@ -90,8 +90,9 @@ final class SortMemory {
     request(request);
     boolean taken = false;
     try {
-      // Check for cancellation without holding the lock. That call can block until other tasks
-      // release the slot, and they may need the lock to return their memory.
+      // `context.check()` checks for cancellation, and must be called without the lock. It can
+      // block until other tasks release the slot, and those tasks may need the lock to return their
+      // memory.
       while (!awaitGrant(request)) {
         context.check();
       }

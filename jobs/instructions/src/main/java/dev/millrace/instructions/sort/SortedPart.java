@@ -7,14 +7,14 @@ import java.util.List;
 /// stage can plan its merges without reading the lines. A line is identified by a [LinePrefix],
 /// which holds the first few 64-bit *words* of its encoded sort key. Immutable.
 ///
-/// @param group the merge that wrote this part as one of its key ranges, or [#NO_GROUP].
-///   Concatenating the parts of a group gives sorted output
+/// @param group identifies the merge that wrote this part, or is [#NO_GROUP]. A merge writes one
+///   part for each key range, so concatenating the parts of a group gives sorted output
 /// @param longestLineBytes the length of the longest line's text
-/// @param samples sampled lines in order, beginning with the first line. A line is omitted if all
-///   its retained words equal those of the previous sample
-/// @param last a prefix of the last line. It can be shorter after the final merge
-/// @param textBytes the size of the text that the part represents, which differs from `sizeBytes`
-///   only for [CountedLines]
+/// @param samples sampled lines in order, beginning with the first line. A line is omitted if its
+///   first `MAX_WORDS` words equal those of the previous sample
+/// @param last a prefix of the last line. After the final merge, it may have fewer words than usual
+/// @param textBytes the size of the text that the part represents. It differs from `sizeBytes` only
+///   for [CountedLines], which store repeated lines once with a count
 record SortedPart(
     int group,
     long sizeBytes,

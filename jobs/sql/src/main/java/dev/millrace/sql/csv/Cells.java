@@ -122,9 +122,9 @@ final class Cells {
         : CellType.VARCHAR;
   }
 
-  /// Whether a BIGINT can be converted to DOUBLE without changing its digits. Some programs print a
-  /// large DOUBLE as its shortest digits padded with zeros, and converting such a number loses
-  /// nothing either.
+  /// Whether a BIGINT can be converted to DOUBLE without losing information. That is the case if a
+  /// DOUBLE holds the number exactly, or prints as the same digits. The second case covers programs
+  /// that write a large DOUBLE as its shortest digits, padded with zeros.
   static boolean fitsDouble(String integer) {
     if (integer.length() <= DOUBLE_DIGITS) {
       return true;

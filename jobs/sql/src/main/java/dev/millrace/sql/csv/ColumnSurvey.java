@@ -23,9 +23,9 @@ final class ColumnSurvey {
   private static final Pattern WITH_UNIT =
       Pattern.compile("\\p{Sc} ?-?[\\d.,]+|-?[\\d.,]+(?: ?[%\\p{Sc}]| [\\p{L}°/]{1,6})");
 
-  /// Matches numbers with trailing zeros after the point, or with an exponent. A workbook's numeric
-  /// cells are never read in these forms, so such a cell was stored as text. Converting it would
-  /// make the code `250.10` equal to `250.1`.
+  /// Matches a number with trailing zeros after the point, or with an exponent. The workbook reader
+  /// never produces these forms for a numeric cell, so a matching cell must have been stored as
+  /// text. It has to stay text: as a number, the code `250.10` would equal `250.1`.
   private static final Pattern NUMBER_AS_TEXT = Pattern.compile(".*(?:\\.(?:\\d*0)?|[eE].*)");
 
   private final CsvFile file;

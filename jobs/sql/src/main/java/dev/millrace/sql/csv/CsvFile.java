@@ -246,8 +246,9 @@ final class CsvFile {
     return source;
   }
 
-  /// Whether the first row occupies exactly the first line. DuckDB detects the line ending there,
-  /// and finds no rows if a cell in that row contains a different kind of line break.
+  /// Whether the first row occupies exactly the first line. This matters because DuckDB detects the
+  /// file's line ending from the first line. If a cell in the first row contains a different kind
+  /// of line break, DuckDB finds no rows.
   boolean beginsWithWholeRow() {
     return firstRowIsOneLine;
   }

@@ -26,7 +26,12 @@ import java.util.stream.Stream;
 record CsvHeader(List<String> written, List<String> names, long lastLine) {
   private static final int MAX_COLUMNS = 4096;
 
-  /// Finds the header among the first rows.
+  /// Finds the header among the first rows. The user's `header=` answer takes precedence.
+  ///
+  /// Otherwise the candidate is `head.first()`, the first row after any title lines. It is the
+  /// header if it has a word above a column of numbers or dates, or if it has no numbers or dates
+  /// and doesn't look like data with a missing value. As a special case, a first line that has one
+  /// cell fewer than all later rows is taken as a header that lacks one name, and not as a title.
   static CsvHeader find(CsvFile file, TableHead head) {
     List<Rows.Line> rows = head.rows();
     Optional<String> answer = file.answer(Answers.Question.HEADER);
@@ -72,9 +77,9 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
         "header=" + first.number() + " or header=none");
   }
 
-  /// Looks for an earlier row that appears to be a title but may be the real header. This happens
-  /// if the table's last columns have no names: a remark in such a column makes a data row the
-  /// first row of full width.
+  /// Looks for an earlier row that was taken for a title but may be the real header. This happens
+  /// if the table's last column has no name. The real header then looks too short, and the first
+  /// data row that has a remark in that column is mistaken for the header.
   private static Optional<Rows.Line> earlierHeader(Rows.Line header, List<Rows.Line> rows) {
     int index = rows.indexOf(header);
     if (index == 0 || TableHead.followsGap(rows, index)) {
@@ -144,8 +149,8 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     return TableStart.isValue(cell) || Cells.isInfinite(cell);
   }
 
-  /// Whether all later rows have exactly one more cell than the header, and that cell is not merely
-  /// caused by a trailing separator.
+  /// Whether the header lacks one column name: all later rows have exactly one more cell than the
+  /// header, and that cell is not merely caused by a trailing separator.
   private static boolean lacksOneName(CsvFile file, Rows.Line header, List<Rows.Line> rows) {
     int width = header.cells().size() + 1;
     return !file.isWorkbook()
@@ -153,9 +158,10 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
         && rowsBelow(header, rows).anyMatch(cells -> filledWidth(cells) == width);
   }
 
-  /// Decides whether the name missing from a header is the first one, as in tables that R writes
-  /// with row names. Alternatively, the last name may be missing, or decimal commas may have split
-  /// a number in two.
+  /// Decides, for a header that lacks one name, whether the missing name is the first one, as in
+  /// tables that R writes with row names. Alternatively, the last name may be missing, or decimal
+  /// commas may have split a number in two. The user is asked unless the first column clearly holds
+  /// row names.
   private static boolean hasRowNames(CsvFile file, Rows.Line header, List<Rows.Line> rows) {
     List<Rows.Line> data = rows.stream().filter(row -> row.number() > header.number()).toList();
     boolean distinct =

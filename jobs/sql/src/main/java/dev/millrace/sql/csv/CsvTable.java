@@ -117,6 +117,11 @@ public final class CsvTable {
 
   /// Resolves ambiguous decimal marks across files, so that a number such as `1.250` means the same
   /// in all files with the same format.
+  ///
+  /// It first collects each column's unambiguous marks in `proven`, both for each cell separator
+  /// and, under the separator `""`, for all files together. If a sampled file can no longer be read
+  /// directly with the mark that it is given, that file is surveyed in full and the marks are
+  /// resolved again.
   private void resolveDecimalMarks() throws IOException {
     Map<List<String>, Set<Character>> proven = new HashMap<>();
     for (FileSurvey survey : files) {
@@ -149,10 +154,12 @@ public final class CsvTable {
   }
 
   /// Converts the files that DuckDB can't scan directly into one scratch file, and returns a query
-  /// for all rows of the table. Call this once, after adding the last file.
+  /// for all rows of the table. Those are the files that were surveyed in full (`scannedAllRows`).
+  /// Call this once, after adding the last file.
   ///
   /// @param pathColumn the name of an extra column that holds the [StoredName#enginePath] of each
   ///   row's file
+  /// @param choice what to do if the files disagree on a column's type
   public String select(String scratchFile, Optional<String> pathColumn, TypeConflict.Choice choice)
       throws IOException {
     resolveDecimalMarks();
@@ -284,7 +291,7 @@ public final class CsvTable {
   /// Whether surveying all rows, instead of a sample, might avoid this failure or produce a better
   /// error message.
   public boolean mayNeedFullScan(Engine.Failure failure) {
-    // house: DuckDB gives only words, from a process without a locale
+    // house: DuckDB reports errors only as text, and its process has no locale
     String message = String.valueOf(failure.getMessage());
     boolean untyped =
         columns.values().stream().anyMatch(column -> column.type() == CellType.UNKNOWN);

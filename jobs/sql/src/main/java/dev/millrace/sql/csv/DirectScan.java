@@ -55,8 +55,8 @@ final class DirectScan {
     }
   }
 
-  /// A scan query, as the SQL before and after its list of files. Files with equal forms share one
-  /// scan.
+  /// The SQL of a direct scan, split into the text before and the text after its list of files.
+  /// Files with equal forms share one scan.
   record Form(String head, String tail) {
     String over(List<String> files) {
       return head + SqlQuotes.files(files.stream().map(StoredName::enginePath)) + tail;
@@ -118,9 +118,11 @@ final class DirectScan {
           case VARCHAR -> "true";
           case BOOLEAN -> "lower($c) IN ('true', 'false')";
           case BIGINT -> "$v::VARCHAR = $c";
-          // If the file's own sample had only integers, its decimal mark is unknown, so a later
-          // fraction must fail the scan. The comparisons with '1' and '00' reject codes with a
-          // leading zero, such as `007`.
+          // A column can be DOUBLE in the table although this file's sample had only integers. The
+          // file's decimal mark is then unknown, so a later fraction must fail the scan.
+          //
+          // Otherwise, the string comparisons with '1' and '00' reject codes with a leading zero,
+          // such as `007`.
           case DOUBLE ->
               format.type() != CellType.DOUBLE
                   ? "TRY_CAST($c AS BIGINT)::VARCHAR = $c AND " + EXACT

@@ -142,6 +142,9 @@ record FileSurvey(
       last = cells;
     }
 
+    /// Whether the last row looks like a total or a footer. That is so if it begins with a label
+    /// such as `Total`, if it holds only values and is the only row with an empty first cell, or if
+    /// it consists of a single text in the first column.
     boolean endsWithFooter() {
       boolean hasOnlyFirstCell = columns.size() > 1 && TableStart.filledWidth(last) == 1;
       boolean isUnlabelledTotals =

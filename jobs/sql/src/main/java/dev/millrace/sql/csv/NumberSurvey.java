@@ -7,11 +7,16 @@ import java.util.Set;
 
 /// Infers the decimal mark and digit grouping from the numbers of one column in one file. Not
 /// thread-safe.
+///
+/// Each cell is parsed twice: once with a point as the decimal mark, and once with a comma. For
+/// example, `1.5` fits only the point and `1,5` only the comma. `12.500` fits both with different
+/// values, and is called *unclear*. The *separator* is the character between the file's cells.
 final class NumberSurvey {
   /// The decimal marks that are unambiguous elsewhere in the table.
   ///
   /// @param inFile the marks of the file's other columns
-  /// @param inFileMayBeLists whether all of those columns [may be lists][#mayBeLists]
+  /// @param inFileMayBeLists whether the cells in all of those columns might be lists such as `1,3`
+  ///   rather than decimals
   /// @param inSameSeparatorFiles the marks of the same column in files with the same separator
   /// @param inAllFiles the marks of the same column in any file
   record Marks(
@@ -44,8 +49,8 @@ final class NumberSurvey {
   /// Whether any cell is a three-digit integer.
   private boolean hasThreeDigitInteger;
 
-  /// The number of three-digit groups in each cell, as in `555.123.456`. It is 0 before the first
-  /// cell, and -1 if the cells differ or have another form.
+  /// The number of three-digit groups that every cell has, such as 3 for `555.123.456`. It is 0
+  /// before the first cell, and -1 if the cells differ or have another form.
   private int digitGroupCount;
 
   NumberSurvey(String separator) {
@@ -129,7 +134,9 @@ final class NumberSurvey {
     return unclear.count() > 0 && points.count() + commas.count() == 0;
   }
 
-  /// Decides the decimal mark, or returns empty if the user must be asked.
+  /// Decides the decimal mark, or returns empty if the user must be asked. The column's own cells
+  /// decide if they can. Next comes the same column in files with the same separator, and finally
+  /// the file's other columns and the remaining files.
   Optional<Character> mark(Marks others) {
     if (!isUnclear()) {
       return points.count() + commas.count() == 0 ? Optional.of('.') : provenDecimalMark();
@@ -156,9 +163,9 @@ final class NumberSurvey {
       return Optional.of('.');
     }
     // Here the only evidence is commas in other columns, and those might be lists such as `1,3`.
-    // Accept the comma as the decimal mark only in a semicolon-separated file. Even then, ask if
-    // the other columns do look like lists and this column has both `521` and `2,722`, because its
-    // comma more likely groups thousands.
+    // The comma is therefore accepted as the decimal mark only in a semicolon-separated file. Even
+    // there, the user is asked if the other columns look like lists and this column has a
+    // three-digit integer: next to `521`, the comma in `2,722` more likely groups thousands.
     boolean weak = others.inFileMayBeLists() && hasThreeDigitInteger;
     return separator.equals(";") && !weak ? Optional.of(',') : Optional.empty();
   }

@@ -28,8 +28,10 @@ record TableColumn(
   }
 
   /// Returns this column with the user's choice applied to any [TypeConflict] among its files.
+  /// There are two conflicts: only some files give time zones, or one file has fractions while
+  /// another has integers that are too long to be exact as a DOUBLE.
   ///
-  /// @param formats the column's format in each file that has values in it, by file label
+  /// @param formats the column's format in each file that has values in it, by file name
   TableColumn withConflictChoice(Map<String, ColumnFormat> formats, TypeConflict.Choice choice) {
     boolean mixesTimeZones = mixed && formats.values().stream().allMatch(it -> it.type().hasDate());
     Predicate<ColumnFormat> wouldChangeValues =

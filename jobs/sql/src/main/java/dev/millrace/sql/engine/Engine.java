@@ -149,6 +149,8 @@ public final class Engine {
     requests.write(bytes);
   }
 
+  /// Reads a response. Each row has two cells, which are returned as the name and type of a
+  /// `Column` even if the request was not a `DESCRIBE`.
   private List<Column> response() throws IOException {
     requests.flush();
     responseBytes = 0;

@@ -109,6 +109,12 @@ final class ArrowDurations {
     return unitsPerSecondByPath;
   }
 
+  /// Records the durations in a vector of Arrow fields and, recursively, in their children.
+  /// `Objects.checkIndex` enforces the limits, and its exception is reported as a damaged schema.
+  ///
+  /// @param slot the position of the offset that points to the vector, or 0 if there is no vector
+  /// @param childrenHaveNames true for the fields of a schema or a struct, and false for the
+  ///   elements of other types, such as lists
   private void addAll(int slot, List<String> parent, boolean childrenHaveNames) {
     Objects.checkIndex(parent.size(), MAX_DEPTH);
     Set<String> taken = new HashSet<>();

@@ -83,7 +83,8 @@ final class DeltaLog {
       JsonNode schema) {}
 
   /// Filters out the log files, and the data files that are not in their table's current version.
-  /// If no rows remain and no log has a schema, one replaced file is kept to supply the columns.
+  /// If no file remains and no log has a schema, one obsolete data file is kept so that the query
+  /// can learn the columns from it.
   ///
   /// @throws UnreadableTableException if a log uses features that this class does not support
   List<Source> currentFiles(List<Source> files) throws IOException {
@@ -121,7 +122,8 @@ final class DeltaLog {
         : current;
   }
 
-  /// Whether the query's table name selects only Delta tables, and none of their current files.
+  /// Whether the table name in the query matches only files of Delta tables, and none of those
+  /// files is current.
   boolean hasNoRows() {
     return empty;
   }
@@ -141,10 +143,12 @@ final class DeltaLog {
                 .equals(Optional.of(root)));
   }
 
-  /// Whether a table's log determines which of the matching files are read. It does not if the
-  /// query names a subfolder that the table has never used, such as `exports/`: those files are
-  /// read as they are. If older log entries were cleaned up, the log can't prove that the subfolder
-  /// was never used, so the user must confirm it.
+  /// Whether a table's log determines which of the matching files are read. Normally it does.
+  ///
+  /// The exception is a query that names a subfolder which the Delta table has never used, such as
+  /// `exports/`. Those files are read as plain Parquet files. If older log entries have been
+  /// cleaned up, the log can't prove that the subfolder was never used, so the user must confirm
+  /// this with `--answer file=keep`.
   ///
   /// @param wholeHistory whether the log still has every version of the table
   private boolean logSelectsFiles(
@@ -175,8 +179,8 @@ final class DeltaLog {
     return false;
   }
 
-  /// Removes from `files` those under `root` that are not in the table's current version, and
-  /// checks that no current file is missing.
+  /// Removes from `files` those under `root` that are not in the table's current version. It also
+  /// checks that no current file is missing, unless the user has answered `file=skip` for it.
   ///
   /// @param part the folder within the table that the query refers to
   private void keepLiveFiles(String root, Snapshot snapshot, String part, List<Source> files) {

@@ -64,6 +64,7 @@ final class EngineErrors {
   private static final String TYPE_ERROR =
       "Binder Error: (?:No function matches|Could not choose a best candidate|Cannot (?:compare|mix|combine|deduce|create a list)|Unsupported|Mismatched).*";
 
+  /// Patterns for the start of a DuckDB message, each with the advice that is appended to it.
   private static final List<Map.Entry<Pattern, String>> REMEDIES =
       List.of(
           remedy(
@@ -99,7 +100,7 @@ final class EngineErrors {
   }
 
   private static String unwrapped(Engine.Failure failure) {
-    // house: DuckDB gives only words, from a process without a locale
+    // house: matching on message text is allowed: DuckDB gives only text, never localized
     String message = String.valueOf(failure.getMessage());
     return WRAPPER.matcher(message).replaceFirst("");
   }
@@ -108,6 +109,10 @@ final class EngineErrors {
     return explain(unwrapped(failure), sql);
   }
 
+  /// Translates one message. Messages that begin with `SqlQuotes.QUESTION` after the error class
+  /// were raised by Millrace's own generated SQL, usually to ask the user how to read an ambiguous
+  /// file.
+  ///
   /// @param message DuckDB's message without the driver's prefix, so that it begins with the error
   ///   class
   static MillraceException explain(String message, String sql) {

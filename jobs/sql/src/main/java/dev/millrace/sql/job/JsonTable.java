@@ -38,6 +38,10 @@ import java.util.stream.Stream;
 /// Presents JSON files as one table in a SQL query. DuckDB reads the files, and this class checks
 /// that the types it infers don't change any values. Files whose types agree are read together, as
 /// one [TablePart]. Not thread-safe.
+///
+/// Call `add` for each file, which samples its first rows, and then `parts` to get the SQL that
+/// reads them. In this class, a path of type `List<String>` identifies a column or a nested field,
+/// and a path of type `String` identifies a file.
 final class JsonTable {
   private static final int SAMPLE_TOKENS = 20_000;
   private static final String DAY = "\\d{4}-\\d\\d-\\d\\d";
@@ -61,7 +65,8 @@ final class JsonTable {
   private final Engine engine;
   private final String scratch;
 
-  /// The [StoredName#enginePath] of each file, by the path at which DuckDB reads it.
+  /// Maps the path that DuckDB reads to the file's original path ([StoredName#enginePath]). The two
+  /// differ only for a bzip2 file, which DuckDB reads from a recompressed copy.
   private final Map<String, String> paths = new LinkedHashMap<>();
 
   /// Records, for each file and field, whether all of the field's strings in the first rows are ISO
@@ -76,7 +81,8 @@ final class JsonTable {
   /// The column names of each part.
   private final List<List<String>> headers = new ArrayList<>();
 
-  /// Whether some values have no common type, which may be because the files differ.
+  /// Whether the values of some column have no common type. The cause may be that the files differ,
+  /// so `parts` then groups the files by their types.
   private boolean hasMixedTypes;
 
   /// @param scratch the prefix for the names of this table's scratch files
@@ -140,7 +146,9 @@ final class JsonTable {
     return copy;
   }
 
-  /// Returns the files as one part, or as several parts if their types may differ.
+  /// Returns the table's parts. All files are first tried as a single part. If that leaves a column
+  /// with mixed types, each file's types are inferred separately, and the files whose types agree
+  /// form one part.
   ///
   /// @param pathColumn the name of an extra column that holds the [StoredName#enginePath] of each
   ///   row's file
@@ -172,8 +180,8 @@ final class JsonTable {
     return parts;
   }
 
-  /// Passes each part's field names, as written, and its column names to `action`. Call this after
-  /// [#parts].
+  /// Calls `action` once for each part, with two lists: the field names as written in the files,
+  /// and the corresponding SQL column names. Call this after [#parts].
   void forEachHeader(BiConsumer<List<String>, List<String>> action) {
     headers.forEach(names ->
         action.accept(names.stream().map(name -> originalFieldName(name, names)).toList(), names));
@@ -188,6 +196,10 @@ final class JsonTable {
         : name;
   }
 
+  /// Builds the query that reads `files` together. If DOUBLE would round some of their integers,
+  /// the user's `choice` decides what happens: `CONVERT` accepts the rounding, and `TEXT` reads
+  /// those fields as text. With `ASK`, a query that uses such a field stops and asks the user to
+  /// choose.
   private TablePart part(List<String> files, Optional<String> pathColumn, Consumer<String> notes)
       throws IOException {
     String first = paths.getOrDefault(files.getFirst(), "").replace(StoredName.RELATIVE, "");
@@ -229,8 +241,8 @@ final class JsonTable {
         rounded.stream().map(List::getFirst).collect(toSet()));
   }
 
-  /// Returns the paths at which DuckDB has inferred DOUBLE for integers that a DOUBLE can't hold
-  /// exactly.
+  /// Returns the columns and nested fields for which DuckDB has inferred DOUBLE, although they
+  /// contain integers that a DOUBLE can't hold exactly.
   private Set<List<String>> pathsLosingDigits(List<String> files, SqlType rows) throws IOException {
     Map<List<String>, String> kinds = rows.kinds();
     kinds.values().removeIf(kind -> !kind.equals("DOUBLE"));
@@ -258,8 +270,11 @@ final class JsonTable {
         .collect(toSet());
   }
 
-  /// Builds the `read_json` options that declare the column types. For values that are not objects,
-  /// DuckDB returns a single column named `json`.
+  /// Builds the `read_json` options that declare the column types. If the files' top-level values
+  /// are not objects, DuckDB returns a single column named `json`, and the `records` option must be
+  /// false.
+  ///
+  /// @param texts the columns and nested fields to read as text instead of as their inferred type
   private String columnTypeOptions(SqlType rows, Set<List<String>> texts) {
     boolean records = !sampledFields.isEmpty() || !rows.children().keySet().equals(Set.of("json"));
     return ", records = %s, columns = {%s}".formatted(records, rows.declaration(texts));
@@ -280,6 +295,8 @@ final class JsonTable {
         && isoFlagsAcrossFiles(column, files).equals(Set.of(true));
   }
 
+  /// Returns the distinct `isoFields` values that `files` have for a column. Both true and false
+  /// are present if the column holds ISO times in some files and other text in others.
   private Set<Boolean> isoFlagsAcrossFiles(Column column, List<String> files) {
     return files.stream()
         .flatMap(file ->
@@ -298,6 +315,8 @@ final class JsonTable {
     return cases.isEmpty() ? path : "CASE " + path + cases + " ELSE " + path + " END";
   }
 
+  /// Returns the SQL expression that reads a column. It casts ISO times to a timestamp type, and
+  /// rejects dates with two-digit years.
   private String cell(Column column, List<String> files, String call, Consumer<String> notes)
       throws IOException {
     String name = SqlQuotes.identifier(column.name());

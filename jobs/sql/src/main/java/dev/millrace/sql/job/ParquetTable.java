@@ -19,8 +19,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The Parquet files of a table. They are grouped so that DuckDB only reads files together if their
-/// types agree. Not thread-safe.
+/// Presents Parquet files as one table in a SQL query. The files are grouped so that DuckDB reads
+/// files together only if their column types agree. Not thread-safe.
+///
+/// A path of type `List<String>` identifies a column or a nested field. DuckDB reads duration
+/// columns as plain integers, so this class converts them using the units in the file's Arrow
+/// metadata.
 final class ParquetTable {
   private static final long MICROS_PER_SECOND = 1_000_000;
   private static final String WIDE_DECIMAL = "wide";
@@ -67,7 +71,8 @@ final class ParquetTable {
   }
 
   /// Finds what DuckDB's reader changes silently: names that differ only in case, and decimals that
-  /// are too wide for it.
+  /// are too wide for it. The query returns one pair for each schema node. The pair holds the
+  /// node's name, and either its number of children or the marker `WIDE_DECIMAL`.
   private void checkSchema(Source file, SqlType rows) throws IOException {
     String query =
         "SELECT name, if(precision > 38, '%s', coalesce(num_children, 0)::VARCHAR) FROM parquet_schema(%s) ORDER BY column_id"
@@ -77,7 +82,9 @@ final class ParquetTable {
     renamed.add(children(nodes.next(), nodes), List.copyOf(rows.children().keySet()));
   }
 
-  /// Returns the names of a schema node's children, which follow it in depth-first order.
+  /// Returns the names of a schema node's children, and consumes all of its descendants from
+  /// `rest`, which is in depth-first order. Along the way, it records renamed struct fields, and
+  /// adds a note for each decimal that is too wide.
   private List<String> children(
       Map.Entry<String, String> node, Iterator<Map.Entry<String, String>> rest) {
     if (node.getValue().equals(WIDE_DECIMAL)) {
@@ -152,8 +159,10 @@ final class ParquetTable {
   }
 
   /// Returns the SQL expression that converts a duration column to an interval, or to seconds if
-  /// the user asked for that. Unless the user has chosen, the expression fails on nanoseconds that
-  /// an interval can't hold.
+  /// the user chose that with `--answer`.
+  ///
+  /// An interval holds only whole microseconds. If a value has a finer part and the user hasn't
+  /// chosen a conversion, the expression stops the query and asks for one.
   private String duration(String file, List<String> path, String value, long perSecond) {
     Optional<String> answer = table.answers().answerFor(Answers.Question.DURATIONS, file);
     if (answer.equals(Optional.of("seconds"))) {

@@ -24,10 +24,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// Decides which of the files that a folder or pattern in a SQL query matches belong to its table.
-/// It leaves out files such as READMEs and temporary files, with a note. If a file is doubtful, the
-/// query stops with a question, which is thrown as a [UnreadableTableException] and settled with
-/// `--answer`.
+/// Decides which files belong to a table that a SQL query specifies as a folder or pattern. Files
+/// such as READMEs and temporary files are left out, with a note to the user.
+///
+/// If it is unclear whether a file belongs, this class throws an [UnreadableTableException] that
+/// asks the user to decide. The user then reruns the query with `--answer`, choosing `file=skip` or
+/// `file=keep`.
 record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
   /// Matches the marker files that Spark, Hadoop and desktop systems leave next to a table's files.
   private static final Pattern MARKER =
@@ -111,11 +113,11 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
                     first, labels.size() > 1 ? " and " + (labels.size() - 1) + " more" : "", why));
   }
 
-  /// Asks the user about any file that appears to belong to a different table. A file belongs to
-  /// the table if it shares more than half of its own columns, or more than half of the most common
-  /// set of columns.
+  /// Asks the user about any file that appears to belong to a different table. Each file's columns
+  /// are compared with the most common set of columns among the files. The file belongs to the
+  /// table if the columns that they share make up more than half of the smaller set.
   ///
-  /// @param columns the column names of each file, keyed by its label
+  /// @param columns the column names of each file, keyed by its label (its name in the query)
   void requireSimilarColumns(Map<String, ? extends Collection<String>> columns) {
     Map<String, Set<String>> keys = new LinkedHashMap<>();
     columns.forEach((label, names) ->

@@ -29,7 +29,10 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 
-/// Creates a DuckDB view for each file name that a query uses as a table. Not thread-safe.
+/// Creates a DuckDB view for each file name, folder or pattern that a query uses as a table.
+/// `TableFiles` selects the files. `CsvTable`, `JsonTable` and `ParquetTable` build the SQL that
+/// reads each format, and `TypeUnion` combines their rows. The view adds columns for partition
+/// folders such as `ward=A/`, and a `filename` column if the query needs one. Not thread-safe.
 final class TableViews {
   private static final int MAX_LISTED_COLUMNS = 60;
 
@@ -56,6 +59,7 @@ final class TableViews {
 
   /// Creates the view for a name.
   ///
+  /// @param found the files that the name matches
   /// @param inputs all inputs of the job, including the logs of Delta tables
   /// @param wantsFilename whether to add a `filename` column, unless the files already have one
   /// @throws UnreadableTableException if the files are ambiguous
@@ -104,8 +108,9 @@ final class TableViews {
     tableNotes.stream().distinct().forEach(notes);
   }
 
-  /// Refuses a pattern for DuckDB's own Parquet reader if it would return deleted rows. That reader
-  /// doesn't know Delta logs.
+  /// Checks a pattern that the query passes directly to DuckDB's `read_parquet`. That function
+  /// ignores Delta logs, so the pattern is refused if it matches files that are no longer part of
+  /// their Delta table. The query would otherwise return deleted rows.
   void requireCurrentFiles(StoredName name, List<Source> found, Collection<? extends Source> inputs)
       throws IOException {
     if (name.keys().single() || DeltaNames.isInternal(name.text())) {
@@ -135,7 +140,11 @@ final class TableViews {
         : path;
   }
 
-  /// The statements of a query, adapted to the columns of the views.
+  /// Returns the query's statements, rewritten to use the new names of any columns that were
+  /// renamed because they differ only in case.
+  ///
+  /// @param hidesFilename whether to also rewrite `*` so that it leaves out the added `filename`
+  ///   column
   List<String> statements(QueryText text, boolean hidesFilename) {
     List<String> all =
         new ArrayList<>(
@@ -153,8 +162,8 @@ final class TableViews {
     return withFilename;
   }
 
-  /// Whether surveying all rows, instead of a sample, might avoid this failure or produce a better
-  /// error message.
+  /// Whether a failure might be avoided, or better explained, by inferring the CSV column types
+  /// from all rows instead of from a sample.
   boolean mayNeedFullScan(Engine.Failure failure) {
     return csvTables.stream().anyMatch(table -> table.mayNeedFullScan(failure));
   }
@@ -207,8 +216,11 @@ final class TableViews {
         tableFiles.notes());
   }
 
-  /// Adds a CSV file to a table, and returns its column names. If it is unreadable, is one of
-  /// several files and has no table-like extension, the error also explains how to skip it.
+  /// Adds a CSV file to a table, and returns its column names.
+  ///
+  /// If the file is unreadable, it may not be part of the table at all. The error therefore
+  /// explains how to skip it, provided that there are other files and its extension is not `.csv`,
+  /// `.tsv` or `.xlsx`.
   private List<String> add(CsvTable table, Source file, boolean amongOthers) throws IOException {
     try {
       return table.add(file, sampling);

@@ -46,8 +46,11 @@ final class TypeUnion {
   private static final Set<String> NESTED =
       Set.of(SqlType.LIST, SqlType.MAP, SqlType.STRUCT, "JSON");
 
-  /// One part of the table, with the conversions to apply to its values.
+  /// One part of the table, with the conversions to apply to its values. A *path* identifies a
+  /// column or a nested field, as a list of names that begins with the column's name. A *kind* is
+  /// the name of a SQL type.
   ///
+  /// @param rows the type of the part's rows
   /// @param kinds the type name of each column or nested field, keyed by its path
   /// @param changes for each path that needs one, a function from the value's SQL expression to the
   ///   converted expression
@@ -116,8 +119,8 @@ final class TypeUnion {
       Optional.ofNullable(member.kinds().get(path))
           .ifPresent(kind -> byKind.computeIfAbsent(kind, _ -> new ArrayList<>()).add(member));
     }
-    // A type whose parts have no values gives way to the others. Text is checked first, so that a
-    // column with no values in any file keeps the more specific type.
+    // Ignore a type if the parts that have it contain no values at this path. Text is considered
+    // first, so that a column with no values in any file keeps the more specific type.
     for (String kind :
         byKind.keySet().stream().sorted(Comparator.comparing(it -> !it.equals(TEXT))).toList()) {
       if (byKind.size() > 1 && isEmpty(kind, byKind.getOrDefault(kind, List.of()), path)) {
@@ -151,6 +154,9 @@ final class TypeUnion {
     return true;
   }
 
+  /// Whether any value at `path` in these parts satisfies a SQL condition. An ambiguous ("doubted")
+  /// column counts as a match without being read, because reading it could stop the query with a
+  /// question.
   private boolean anyValueMatches(List<Member> some, List<String> path, UnaryOperator<String> test)
       throws IOException {
     for (Member member : some) {
@@ -223,8 +229,9 @@ final class TypeUnion {
     List<Member> fine = new ArrayList<>();
     List<Member> coarse = new ArrayList<>();
     byKind.forEach((kind, some) -> (kind.endsWith(NANOS) ? fine : coarse).addAll(some));
-    // Prefer microseconds unless a value needs nanoseconds, which pandas writes even for whole
-    // seconds. Microsecond timestamps reach the year 9999, and DuckDB has more functions for them.
+    // Prefer microseconds unless a value really has nanoseconds. The type alone doesn't show that,
+    // because pandas uses nanoseconds even for whole seconds. Microsecond timestamps reach the year
+    // 9999, and DuckDB has more functions for them.
     if (!anyValueMatches(fine, path, value -> "epoch_ns(" + value + ") % 1000 <> 0")) {
       return micros;
     }
@@ -243,6 +250,7 @@ final class TypeUnion {
     return kind.endsWith(ZONE) || kind.equals("TIMESTAMPTZ_NS");
   }
 
+  /// Whether all text values at `path` either match `pattern` or stand for a missing value.
   private boolean hasOnly(Map<String, List<Member>> byKind, List<String> path, String pattern)
       throws IOException {
     return !anyValueMatches(

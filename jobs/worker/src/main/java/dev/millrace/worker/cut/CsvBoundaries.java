@@ -9,12 +9,15 @@ import dev.millrace.program.Segment;
 /// Finds the CSV row boundary near a point where an input is split between tasks, without reading
 /// the input from its beginning. The difficulty is that a line feed may be inside a quoted cell.
 ///
-/// Two scanners read a window of bytes before a line: one assumes that the window starts inside
-/// quotes, and the other outside. If they end in the same state, that state is certain. One
-/// ordinary closing quote is enough for that. Otherwise the window grows. Once it reaches
-/// [#MAX_ROW_BYTES], a scanner is trusted if it is the only one with a plausible reading, as in a
-/// table without any quotes. The task before such a boundary reads its rows from their start, so it
-/// knows the true state and verifies the boundary ([RowCheck]).
+/// Two scanners read a window of bytes that ends at the candidate line. One assumes that the window
+/// starts inside quotes, and the other that it starts outside. If they end in the same state, the
+/// boundary is certain. One ordinary closing quote in the window is enough to make them agree.
+///
+/// If they disagree, the window is enlarged. In a table without any quotes, they never agree. So
+/// once the window has reached [#MAX_ROW_BYTES], a scanner is trusted if it alone has a plausible
+/// reading: valid CSV that isn't all inside one quoted cell. Such a boundary is uncertain, and is
+/// verified by the task whose range ends there ([RowCheck]). That task reads its rows from their
+/// start, so it knows the true state.
 final class CsvBoundaries {
   /// The longest row with line breaks in its cells that is guaranteed to be handled correctly.
   static final long MAX_ROW_BYTES = ByteUnits.MIB;

@@ -1,12 +1,12 @@
 package dev.millrace.worker.cut;
 
 /// Follows the quotes of CSV (RFC 4180), to distinguish the end of a row from a line break in a
-/// cell.
+/// cell. Not thread-safe.
 ///
-/// Cells are separated by commas, semicolons, tabs or `|`. Valid CSV has an opening quote only
-/// after its own separator, so it need not be known which one that is. A quote in the middle of a
-/// cell is an ordinary character, as in Python's `csv`. Spaces may stand before an opening quote,
-/// as with its `skipinitialspace`. Not thread-safe.
+/// Commas, semicolons, tabs and `|` all count as cell separators. The scanner doesn't need to know
+/// which one a file uses, because in valid CSV an opening quote always comes at the start of a
+/// cell. A quote in the middle of a cell is an ordinary character, as in Python's `csv` module.
+/// Spaces may precede an opening quote, as with that module's `skipinitialspace` option.
 ///
 /// For example, in `1,"a\nb"\n` the first line feed is inside quotes, so only the second ends the
 /// row. In `1,5" disk\n` the quote is in the middle of a cell and opens nothing, so the line feed

@@ -15,9 +15,12 @@ import dev.millrace.program.TaskContext;
 import java.util.Optional;
 
 /// Adjusts the input ranges of a shell command's tasks so that they contain whole records, such as
-/// CSV rows or FASTA sequences. The scheduler divides the input by size into *pieces*, each
-/// consisting of one *segment* per input file. This class moves each segment's ends to record
-/// boundaries, giving an [InputSlice].
+/// CSV rows or FASTA sequences. The scheduler divides the input by size into *pieces*, one per
+/// task, and each piece has one *segment* (byte range) per input file. This class moves each
+/// segment's ends to record boundaries, giving an [InputSlice].
+///
+/// The `Cut` holds the user's options for splitting, such as `--split` and `--header`. An input's
+/// *kind* is its detected format.
 ///
 /// An input that can't be cut is treated as one large record, and belongs to the piece that has its
 /// first byte. One instance serves all tasks of a job. Thread-safe. See decision 50.
@@ -104,7 +107,9 @@ public final class InputCutter {
     return MillraceException.invalid(what + ": " + why + ": see 'millrace help run'");
   }
 
-  /// The initial split of the input, which [#slice] then refines.
+  /// Returns how the scheduler should divide the input. `Split.Bytes` cuts at arbitrary positions,
+  /// which [#slice] then moves to record boundaries. The other splits already yield whole lines,
+  /// records or files.
   public Split split() {
     return switch (cut.unit()) {
       case LINES -> new Split.Lines();
@@ -209,6 +214,9 @@ public final class InputCutter {
     return ofText(rows.segment(), bytes, Optional.of(InputKind.CSV), rowCheck);
   }
 
+  /// Builds the slice for a range of whole records in a text input, and determines the length of
+  /// the input's header. The command needs to run if the range has records beyond the header. If
+  /// the input consists of nothing but a header, it runs for the first segment.
   private InputSlice ofText(
       Segment records, InputBytes bytes, Optional<InputKind> kind, Optional<RowCheck> rowCheck) {
     Segment segment =
@@ -254,8 +262,12 @@ public final class InputCutter {
   }
 
   /// Returns the input kind to report to the user. Only the task that has the input's first bytes
-  /// calls this. Nothing is reported for text that fits into one piece, or that is cut as the user
-  /// requested.
+  /// calls this.
+  ///
+  /// A kind that isn't text is always reported. Nothing is reported for text that fits into one
+  /// piece. If larger text turned out to have no boundary to cut at, it is reported as
+  /// `ONE_RECORD`, unless it is a `DOCUMENT`. Otherwise, the kind is reported only if the split is
+  /// automatic.
   private Optional<InputKind> kindToReport(Segment segment, InputSlice slice, InputBytes bytes) {
     InputKind kind = slice.kind().orElseThrow();
     if (!kind.isText()) {

@@ -9,8 +9,9 @@ public final class RowCheck {
   private final Segment segment;
   private final boolean guessed;
 
-  /// @param guessed whether the input was only guessed to be CSV. A quote that doesn't open a valid
-  ///   cell is then an ordinary character
+  /// @param guessed whether the input was only guessed to be CSV. In that case, a quote that is
+  ///   still open at the end of the segment is an error only if a valid closing quote follows
+  ///   later. Otherwise it is taken for an ordinary character
   RowCheck(Segment segment, boolean guessed) {
     this.segment = segment;
     this.guessed = guessed;

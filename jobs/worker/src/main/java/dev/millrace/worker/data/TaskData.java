@@ -42,7 +42,8 @@ public interface TaskData {
   ContentReader open(Stored stored);
 
   /// Keeps a version's data from being freed while it is read, by calling
-  /// [dev.millrace.content.ContentStore#retain]. This is for a version that the job does not hold.
+  /// [dev.millrace.content.ContentStore#retain]. This is needed for a version that the job itself
+  /// doesn't protect from being freed.
   void retain(StoredVersion version);
 
   /// Begins to write output.

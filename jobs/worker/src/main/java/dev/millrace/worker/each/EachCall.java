@@ -79,15 +79,18 @@ public final class EachCall implements Call {
     return Bytes.EMPTY;
   }
 
+  /// Returns the files of an input group: an input and the companion files that are processed
+  /// together with it. The list is empty if the input has no companions.
   private static List<Map.Entry<String, StoredFile>> files(PieceInput input, List<Segment> group) {
     return group.size() == 1
         ? List.of()
         : group.stream().map(one -> Map.entry(one.label(), input.file(one))).toList();
   }
 
-  /// Attributes a failure to one input. Bad input would normally end the whole job, but here only
-  /// that input fails and the others continue. The input's name is also added to a reducer's
-  /// failure, because the reducer doesn't know it.
+  /// Attributes a failure to one input. Bad input would normally end the whole job, so its error
+  /// code is changed to PROGRAM_FAILED, with which only that input fails and the others continue.
+  /// The input's name is added to the message unless the message already has it. A reducer, for
+  /// example, doesn't know the name.
   private static MillraceException attributeToInput(MillraceException failure, String label) {
     boolean badInput =
         failure.code() == ErrorCode.BAD_INPUT || failure.code() == ErrorCode.TOO_LARGE;

@@ -11,12 +11,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Finds the files that a command leaves in its working folder, which are discarded when its result
-/// is standard output.
+/// Finds the files that a command leaves in its working folder. These files are discarded if the
+/// job's result is the command's standard output.
 ///
 /// The folder is inside the sandbox, so a [CommandWrapper] sends the names through standard error,
-/// each between [#MARK] and a zero byte. This class filters them out of that stream. Hidden files
-/// and empty folders are omitted, because the folder is also the command's `HOME`. Not thread-safe.
+/// each between [#MARK] and a zero byte. This class filters them out of that stream. An empty name
+/// is a signal that the command left background processes. Hidden files and empty folders are
+/// omitted, because the folder is also the command's `HOME`. Not thread-safe.
 final class DiscardedFiles {
   private static final String WORD = CommandWrapper.MARK;
   private static final byte[] MARK = ("\0" + WORD).getBytes(UTF_8);

@@ -35,7 +35,9 @@ public final class DowngradeGuard implements Sandbox {
   @GuardedBy("this")
   private @Nullable SandboxLevel highestLevel;
 
-  /// @param file holds the label of the best level
+  /// Wraps `sandbox`.
+  ///
+  /// @param file the file that stores the label of the highest level seen so far
   public DowngradeGuard(Sandbox sandbox, Path file) {
     this.sandbox = sandbox;
     this.file = file;
@@ -79,7 +81,8 @@ public final class DowngradeGuard implements Sandbox {
     return report;
   }
 
-  /// Forgets any better level than the current one.
+  /// Accepts the current level as the highest one, so that programs can run again after a
+  /// downgrade.
   ///
   /// @throws MillraceException PRECONDITION_FAILED if `level` is not the current level
   public void accept(SandboxLevel level) {

@@ -30,9 +30,11 @@ import org.jspecify.annotations.Nullable;
 /// It replaces the *prefixes* (the paths at which the environment was created) in its links and
 /// files. See decision 240.
 ///
-/// A text file is rewritten. Offsets in a binary file must not change, so a string there is only
-/// replaced if conda has reserved space for it. Packages are built with a prefix of 255 bytes, and
-/// conda pads a shorter prefix with NUL bytes. Moving from `/a/b` to `/var/x` looks like this:
+/// A text file is simply rewritten. In a binary file, offsets must not change, so a string is
+/// replaced only if conda has reserved space after it. That space exists because conda packages are
+/// built with a placeholder prefix of 255 bytes. When conda installs a package under a shorter
+/// prefix, it pads each affected string with NUL bytes. Moving from `/a/b` to `/var/x` uses up some
+/// of that padding:
 ///
 /// ```
 /// /a/b/share/zoneinfo␀␀␀␀…␀next string
@@ -62,9 +64,11 @@ final class EnvironmentRelocator {
   /// The characters allowed in the new path, which is inserted into scripts without quotes.
   private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}_/.@+-]+");
 
-  /// Matches the context before a prefix, in three cases. The prefix starts a path, so it doesn't
-  /// follow a character that could belong to one. It is a shell default value, as in
-  /// `${DIR:-/opt/env}`. Or it follows an option, as in `-L/opt/env/lib`.
+  /// Matches the text that may come before a prefix. There are three cases:
+  ///
+  /// - The prefix starts a path: the preceding character can't be part of a longer path.
+  /// - The prefix is a shell default value, as in `${DIR:-/opt/env}`.
+  /// - The prefix follows an option, as in `-L/opt/env/lib`.
   private static final String BEFORE =
       "(?:(?<![\\w.})~\\x80-\\xff-])|(?<=[:+]-)|(?<=(?:^|[^\\w/.-])-[A-Za-z]{1,10}))";
 
@@ -72,8 +76,9 @@ final class EnvironmentRelocator {
   /// `/opt/env` doesn't match in `/opt/env2` or `/opt/env.old`.
   private static final String AFTER = "(?![\\w\\x80-\\xff-]|\\.\\w)";
 
-  /// Libraries contain short paths such as `/data` or `/env` for reasons of their own, so outside
-  /// `bin` such a prefix counts only if one of an environment's folders follows it.
+  /// An extra condition for a prefix with only one component, such as `/data` or `/env`. Libraries
+  /// may contain such short paths for unrelated reasons. In files outside `bin`, the prefix is
+  /// therefore replaced only if a standard subfolder follows it, as in `/env/lib`.
   private static final String FOLLOWED_BY_ENVIRONMENT_FOLDER =
       "(?=/(?:bin|etc|include|lib|libexec|share|ssl)\\b)";
 
@@ -136,7 +141,7 @@ final class EnvironmentRelocator {
           retarget(path);
         } else if (found.isRegularFile()
             && !isIrrelevant(root.relativize(path).toString())
-            && !rewritten.contains(found.fileKey()) // through another hard link
+            && !rewritten.contains(found.fileKey()) // Skip another hard link to a rewritten file.
             && relocate(path, found.size())) {
           rewritten.add(found.fileKey());
         }
@@ -221,10 +226,12 @@ final class EnvironmentRelocator {
     return false;
   }
 
-  /// Replaces the prefixes from `first` to the end of its string, and returns the index of that
-  /// end.
+  /// Replaces the prefixes in one NUL-terminated string of a binary file, and returns the index in
+  /// `window` at which the string ends. If too little padding follows the string, the file is left
+  /// unchanged and recorded in `notRelocated`.
   ///
   /// @param offset the position of `window` in the file
+  /// @param first a matcher that has just found the string's first prefix
   private int replaceString(Path file, long offset, String window, Matcher first)
       throws IOException {
     int start = first.start();
@@ -244,7 +251,7 @@ final class EnvironmentRelocator {
         && window.substring(end, (int) (end + paddingBytes + 1)).chars().allMatch(it -> it == 0)) {
       replaced.repeat('\0', Math.max(0, end - start - replaced.length()));
       write(file, offset + start, replaced.toString(), Long.MAX_VALUE);
-    } else if (!window.startsWith("/include", firstEnd)) { // Headers matter only to debuggers.
+    } else if (!window.startsWith("/include", firstEnd)) { // Header paths matter only to debuggers.
       notRelocated = file;
     }
     return end;

@@ -43,12 +43,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Unpacks an *environment* on a worker. An environment is a stored archive of software for
-/// commands to use: a conda environment, a Python venv or a container image.
+/// commands to use: a conda environment, a Python venv or a container image. A *run* is one
+/// execution of such a command.
 ///
-/// The archive's links, its `conda-unpack` and its activation scripts are user code, so they only
-/// take effect inside a sandbox, where the folder has its final path. Without namespaces that path
-/// is the real one, and a [EnvironmentRelocator] rewrites the paths in the files before activation.
-/// Nothing from a container image is executed here.
+/// The archive's links, its `conda-unpack` program and its activation scripts come from the user.
+/// They are therefore only followed or executed inside a sandbox, which shows the folder at the
+/// same path that runs will use.
+///
+/// A sandbox with Linux namespaces mounts the folder at `/env`. A sandbox without namespaces can
+/// only show the folder at its real path, so an [EnvironmentRelocator] rewrites the paths in the
+/// files before activation. Nothing from a container image is executed here.
 final class EnvironmentSetup {
   /// The remedy for an environment that doesn't work outside its original folder.
   static final String INSTALL_INSTEAD =
@@ -61,7 +65,9 @@ final class EnvironmentSetup {
   /// The variable that shows that the activation has run to its end.
   private static final String ACTIVATED = "MILLRACE_ACTIVATED";
 
-  /// The first argument of both scripts is the environment's path in the sandbox.
+  /// The start of each script below. It takes the environment's path in the sandbox from the first
+  /// argument, and changes to that folder. Ordinary output is redirected to standard error, and a
+  /// script writes its result to descriptor 3, the original standard output.
   private static final String PROLOGUE =
       """
       exec 3>&1 >&2
@@ -90,9 +96,10 @@ final class EnvironmentSetup {
       """
           .formatted(ProgramFiles.PREFIXES, EnvironmentFolder.INSIDE);
 
-  /// The script that extracts an image's archive. In the sandbox, the archive's links can lead
-  /// `tar` only to places that are read-only or thrown away. Modes are kept, except for the
-  /// set-user-ID and similar bits. The script prints the listing for [ImageLimits].
+  /// The script that extracts a container image's archive, and prints the listing that
+  /// [ImageLimits] checks. It runs in the sandbox, so a link in the archive can only redirect `tar`
+  /// to locations that are read-only or discarded afterwards. File modes are kept, except for the
+  /// set-user-ID and similar bits.
   private static final String UNPACK_IMAGE =
       """
       umask 0
@@ -103,8 +110,9 @@ final class EnvironmentSetup {
       """
           .formatted(ImageSettings.ROOT);
 
-  /// Prints the variables of the activated environment, without those that the restricted level
-  /// sets anew for each run.
+  /// The script that activates the environment and prints its variables. It first unsets the
+  /// variables that the sandbox sets for each run at its `restricted` level, so that they aren't
+  /// saved as part of the environment.
   private static final String ACTIVATE =
       """
       unset TZ GIT_CONFIG_NOSYSTEM JAVA_TOOL_OPTIONS
@@ -175,8 +183,8 @@ final class EnvironmentSetup {
     this.reservedBytes = reservedBytes;
   }
 
-  /// The disk space that environments may still use. Like scratch space, they leave twice the
-  /// store's reserved space free.
+  /// Returns the disk space that environments may still use. They must leave free twice the amount
+  /// that the store reserves on that disk, as scratch space must.
   long freeBytes(Path folder) {
     return folder.toFile().getUsableSpace()
         - 2 * reservedBytes.applyAsLong(folder.toFile().getTotalSpace());
@@ -185,8 +193,10 @@ final class EnvironmentSetup {
   /// Unpacks an environment's archive into `folder`, and activates it unless it is a container
   /// image.
   ///
+  /// @param name the stored archive, as it is named in error messages
   /// @param folder a new folder, which the caller must remove if this fails
-  /// @param relocate whether runs will see the environment at its real path
+  /// @param relocate true if the sandbox has no namespaces, so that the environment must be adapted
+  ///   to run from its real path
   /// @throws MillraceException INVALID_ARGUMENT for an invalid archive; DISK_FULL, CANCELLED, and
   ///   any error from reading the archive
   Unpacked unpack(
@@ -220,7 +230,7 @@ final class EnvironmentSetup {
       EnvironmentFolder ready = readOnly(name, folder, prefixes);
       Optional<Path> notRelocated = Optional.empty();
       if (relocate) {
-        var _ = cleanAndMeasure(name, folder); // An environment that is too large isn't read.
+        var _ = cleanAndMeasure(name, folder); // Fail early if it is too large.
         Runnable check =
             () -> {
               context.check();
@@ -274,7 +284,8 @@ final class EnvironmentSetup {
     }
   }
 
-  /// Describes an image that an earlier process has unpacked, unless its folder can't be read.
+  /// Describes a container image that an earlier worker process unpacked into `folder`. Returns
+  /// empty if the archive isn't an image, or if the folder can't be read.
   static Optional<Unpacked> reopenImage(ObjectRef name, StoredFile archive, Path folder) {
     Optional<ImageSettings> settings = imageSettings(name, head(archive));
     try {
@@ -444,8 +455,9 @@ final class EnvironmentSetup {
     return variables;
   }
 
-  /// Returns the size of an unpacked folder, without following links. It also deletes named pipes
-  /// and sockets, which work on a read-only mount and would connect the jobs of different accounts.
+  /// Returns the size of an unpacked folder, without following links, and fails if it exceeds the
+  /// limit. It also deletes named pipes and sockets. They work even on a read-only mount, so the
+  /// jobs of different accounts could communicate through them.
   private static long cleanAndMeasure(ObjectRef name, Path folder) throws IOException {
     long bytes = 0;
     try (Stream<Path> all = Files.walk(folder)) {

@@ -54,9 +54,9 @@ public final class Environments {
 
   private static final long POLL_MILLIS = 50;
 
-  /// The cache key. Without namespaces, a copy is *relocated*, which means adapted to run from its
-  /// real folder. The key includes that because a worker can gain namespaces while it runs, and a
-  /// relocated copy doesn't work in them.
+  /// The cache key. If the sandbox has no Linux namespaces, a copy is *relocated*: its files are
+  /// adapted to run from its real folder. A relocated copy doesn't work inside namespaces, and a
+  /// worker can gain namespaces while it runs, so the two kinds of copy are cached separately.
   private record Key(VersionId version, boolean relocated) {}
 
   /// One cached environment. Only the thread that holds `unpacking` unpacks it, and the lock of
@@ -125,7 +125,11 @@ public final class Environments {
     this(sandbox, reservedBytes, maxIdleBytes, Optional.empty());
   }
 
-  /// @param reservedBytes the bytes that the store keeps free, for a disk of a given size
+  /// Creates a cache that starts with the container images that an earlier process left in
+  /// `keptFolder`.
+  ///
+  /// @param reservedBytes returns the number of bytes that the store keeps free on a disk of a
+  ///   given size
   /// @param keptFolder where [#keepImages] leaves images for the next process
   public Environments(
       Sandbox sandbox,
@@ -177,7 +181,8 @@ public final class Environments {
   }
 
   private Unpacked unpack(Copy copy, ObjectRef archive, TaskContext context) {
-    // A waiting task must keep yielding its slot, because the unpacking task may need it.
+    // `context.check()` yields this task's slot while it waits. The task that is unpacking may need
+    // that slot.
     try {
       while (!copy.unpacking.tryLock(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
         context.check();
@@ -308,7 +313,7 @@ public final class Environments {
               persistentImageCache -> persistentImageCache.moveIn(kept, ready.folder().host()));
         }
       } else if (ready == null) {
-        remove(copy); // The sandbox removes the others in the background.
+        remove(copy); // The sandbox removes the copies that this process unpacked or reopened.
       }
     }
   }

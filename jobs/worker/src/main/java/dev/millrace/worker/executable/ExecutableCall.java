@@ -27,21 +27,26 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// Runs a shell command over one task's piece of a job's input. One execution of the command is
-/// called a *run*, and a *portion* (an `InputSlice`) is the part of one input file that is fed to
-/// it.
+/// Runs a shell command over one task's *piece*, which is its part of the job's input. One
+/// execution of the command is called a *run*. A *slice* (`InputSlice`) is the part of one input
+/// file that is fed to a run.
 ///
-/// Normally each piece is one run, with its portions concatenated. A missing final line feed is
-/// added to every text input except the job's last, so that lines aren't joined. Inputs that aren't
-/// split, and inputs with header lines, each get their own run. The result therefore doesn't depend
-/// on how the input was split, provided that the command treats each line or record independently.
+/// Normally each piece is one run, which reads the piece's slices one after another. If a text
+/// input lacks a final line feed, one is added so that its last line isn't joined to the next
+/// input. The job's last input is left as it is. Inputs that aren't split, and inputs with header
+/// lines, each get their own run. The result therefore doesn't depend on how the input was split,
+/// provided that the command treats each line or record independently.
 ///
 /// If the job produces files, each run starts in an empty folder, and the files that it leaves
 /// there are published. A run knows its piece number, so it can choose unique names.
+///
+/// Besides its output, each task returns a *state*: a few bytes that describe the output's header,
+/// or that mark the output as not reusable by later jobs.
 final class ExecutableCall implements Call {
 
-  /// The state of a piece whose output is valid only for this job. Whether a line feed was added to
-  /// its last line depends on the inputs that follow.
+  /// The state that marks a piece's output as valid only for this job. It is used if the piece's
+  /// last line has no line feed, because whether one is added depends on the inputs that follow in
+  /// the job.
   private static final Bytes NOT_REUSABLE_STATE = Bytes.copyOf(new byte[] {1});
 
   private final Executable program;
@@ -49,6 +54,8 @@ final class ExecutableCall implements Call {
   private final Shell shell;
   private final List<String> notLimited;
 
+  /// Creates a call of `program`.
+  ///
   /// @param notLimited the resources whose limits this machine's sandbox can't enforce
   ExecutableCall(Executable program, InputCutter cutter, Shell shell, List<String> notLimited) {
     this.cutter = cutter;
@@ -106,9 +113,11 @@ final class ExecutableCall implements Call {
     return false;
   }
 
-  /// Returns the state to use if a later job reuses this piece's output at another input position,
-  /// or empty if it can't be reused. The output for whole inputs, lines or records doesn't depend
-  /// on other inputs, so it can be. Output files can't, because their names often contain the piece
+  /// Returns the state to use if a later job reuses this piece's output for inputs that are at
+  /// another position in its input list. Returns empty if the output can't be reused.
+  ///
+  /// Output for whole inputs, lines or records doesn't depend on the other inputs, so it can
+  /// normally be reused. Output files can't be reused, because their names often contain the piece
   /// number.
   @Override
   public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
@@ -185,9 +194,16 @@ final class ExecutableCall implements Call {
     return joined.finish();
   }
 
-  /// Runs the command over VCF or SAM input when no header option was given.
+  /// Runs the command over VCF or SAM input (genomics formats with a header) when no header option
+  /// was given.
   ///
-  /// @return the value of [PieceFeed#endedWithLineFeed]
+  /// A slice at the start of the file is run as it is. For a later slice, the command is first run
+  /// on the header alone. If what it prints can be filtered out of the real output, the slice is
+  /// run with the header. Otherwise, or if the job produces files, the slice is run without the
+  /// header.
+  ///
+  /// @return whether the output is independent of the inputs that follow (see
+  ///   [PieceFeed#endedWithLineFeed])
   private boolean runVcfOrSam(
       PieceInput input, InputSlice slice, OutputStream output, TaskContext context)
       throws IOException {
@@ -223,8 +239,8 @@ final class ExecutableCall implements Call {
     return probe;
   }
 
-  /// Groups a piece's portions into runs. A piece needs no run if all its records begin in other
-  /// pieces, but a job with completely empty input still gets one.
+  /// Groups a piece's slices into runs. A piece needs no run if all its records begin in other
+  /// pieces, but a job with completely empty input still gets one run.
   private List<List<InputSlice>> runs(PieceInput input, TaskContext context) {
     List<List<InputSlice>> runs = new ArrayList<>();
     for (Segment segment : input.segments()) {
@@ -240,7 +256,7 @@ final class ExecutableCall implements Call {
     return runs;
   }
 
-  /// Runs the command once over the given portions.
+  /// Runs the command once over the given slices.
   ///
   /// @return whether the output is independent of the inputs that follow (see
   ///   [PieceFeed#endedWithLineFeed])

@@ -18,17 +18,24 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Turns the files that a command left in its output folder into the job's output files.
+/// Turns the files that a command left in its output folder into the job's output files. Not
+/// thread-safe.
 ///
-/// The folder is inside the sandbox, so its contents are sent through standard output. A script
-/// runs the command there, redirecting the command's own output to the log. The script then sends
-/// the path of the first socket (which `tar` would skip), a zero byte, and the folder as an
-/// archive. Only regular files are accepted. Links are not followed: a link, or anything else that
-/// is neither a file nor a folder, makes the task fail.
+/// The folder is inside the sandbox, so a wrapper script sends its contents to the worker through
+/// standard output. The command's own output goes to the log instead. When the command has ended,
+/// the script sends:
 ///
-/// A command can replace the folder in which it started, with `rm -r` and `mkdir` or with `mv`. The
-/// result is whichever folder is at that path when the command ends. If there is none, the script
-/// sends `.` instead of a socket's path. Not thread-safe.
+/// 1. The path of the first socket in the folder, or nothing if there is none. Sockets are reported
+///    this way because `tar` would skip them.
+/// 2. A zero byte.
+/// 3. The folder, as a tar archive.
+///
+/// Only regular files and folders are accepted. A link, a socket or any other special file makes
+/// the task fail.
+///
+/// A command may replace its output folder, for example with `mv`. The result is whichever folder
+/// is at that path when the command ends. If there is none, the script sends `.` in place of the
+/// socket's path, and the task fails.
 final class FolderFiles implements ProgramRun.Sink {
   /// The path that the script sends if the output folder itself is gone.
   private static final String FOLDER_GONE_MARKER = ".";
@@ -36,13 +43,17 @@ final class FolderFiles implements ProgramRun.Sink {
   private static final int PATH_BYTES = (int) (64 * ByteUnits.KIB);
   private static final int BUFFER_BYTES = (int) (64 * ByteUnits.KIB);
 
-  /// The wrapper script. The command gets the folder's real path, because `/out` in a sandbox is a
-  /// link that it can't replace. Times, owners and other metadata that isn't stored are omitted to
-  /// keep the archive small. `MILLRACE_LOG_PIPE` is for `PythonSite`.
+  /// The wrapper script. Its arguments are the command's text, the accepted exit statuses, and then
+  /// the words that start the command.
   ///
-  /// Files next to the folder, such as `../results`, are reported as discarded. Their folder is
-  /// also `TMPDIR`, so a file doesn't count if it has a typical temporary name, or if the command
-  /// refers to it through `/tmp` or that variable.
+  /// The command is given the output folder's real path, because `/out` in a sandbox is a link,
+  /// which the command couldn't replace. `MILLRACE_LOG_PIPE` is used by `PythonSite`. The archive
+  /// omits times, owners and other metadata that Millrace doesn't store, to keep it small.
+  ///
+  /// The script also reports files that the command wrote beside the output folder, such as
+  /// `../results`, because they are discarded. That parent folder is also `TMPDIR`, so temporary
+  /// files are left out of the report. A file counts as temporary if it has a typical temporary
+  /// name, or if the command's text refers to it through `/tmp` or `TMPDIR`.
   private static final String SCRIPT =
       """
       cd -P -- "${MILLRACE_OUT:-/out}" || exit

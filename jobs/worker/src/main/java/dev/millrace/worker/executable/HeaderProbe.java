@@ -41,8 +41,8 @@ final class HeaderProbe extends BlockOutput {
         && !text.lines().allMatch(HeaderLinePrefix.of(format.prefix())::matches)) {
       return Optional.empty();
     }
-    // The format's own header lines are matched by their mark, because they may contain a
-    // timestamp.
+    // Match the format's own header lines by their prefix (`#` or `@`) instead of their full text,
+    // because they may contain a timestamp.
     Set<String> others =
         text.lines()
             .filter(line -> !format.matches(line))

@@ -44,10 +44,14 @@ final class KeptHeader extends BlockOutput {
   private Bytes state = Bytes.EMPTY;
   private boolean followsEarlierOutput;
 
-  /// The format (VCF or SAM) of a removed header, remembered until the next byte shows whether the
-  /// header really ended.
+  /// The format of the header that was just removed, if it is VCF or SAM. It is kept until the next
+  /// byte arrives. If that byte begins another header line, the header is longer than `lines`, and
+  /// the task fails.
   private Optional<HeaderLinePrefix> format = Optional.empty();
 
+  /// Creates a filter that writes to `output`.
+  ///
+  /// @param lines the number of lines in a header
   /// @param followsEarlierOutput whether another task comes before this one
   KeptHeader(OutputStream output, int lines, boolean followsEarlierOutput) {
     this.followsEarlierOutput = followsEarlierOutput;

@@ -53,8 +53,8 @@ public final class LocalPrograms implements Programs {
 
   private final Instructions instructions;
 
-  /// The node's own instructions, which provide unpacking and sorting even when `instructions` are
-  /// those of an external worker.
+  /// The node's own instructions, which provide unpacking and sorting. They differ from
+  /// `instructions` in a copy that `withInstructions` has created for an external worker.
   private final Instructions builtIn;
 
   private final Sandbox sandbox;
@@ -203,7 +203,8 @@ public final class LocalPrograms implements Programs {
     return instructions.find(instruction.name()).parse(instruction.arguments());
   }
 
-  /// Adapts a `--rows` command so that each row is a whole input.
+  /// Adapts a `--rows` command, which runs once for each row of a parameter table. Each row counts
+  /// as one input, so the inputs must not be split.
   private static Program.Executable overRows(Program.Executable command) {
     ProgramSettings settings = command.settings();
     Program.Cut whole = new Program.Cut(Program.Cut.Unit.WHOLE, 0, "");
@@ -239,11 +240,11 @@ public final class LocalPrograms implements Programs {
   }
 
   /// Fetches a program's shipped files to this machine, and keeps them until the returned hold is
-  /// closed.
+  /// closed. Fails if a file has been replaced since its version was resolved.
   ///
-  /// @param recorded the program as recorded in its job. A worker may only fetch a file by the
-  ///   reference given there
-  /// @param pinned the result of [#pinShipped] for that program
+  /// @param recorded the program as recorded in its job. A worker is only allowed to fetch a file
+  ///   by the reference that the job records
+  /// @param pinned the same program with exact file versions, as returned by [#pinShipped]
   public ShippedFiles.Hold holdShipped(Program recorded, Program pinned, TaskData data) {
     List<Shipped> exact = shipped(pinned);
     return files.hold(
@@ -271,7 +272,8 @@ public final class LocalPrograms implements Programs {
         : new Shipped(file.name(), ObjectRef.of(data.additionalFile(file.content())));
   }
 
-  /// Frees what was kept for the runs of a job. May wait for a disk.
+  /// Releases the sandboxes and the views of stored files that were kept for a job's commands. This
+  /// may block on disk I/O.
   public void endJob(JobId job) {
     sandbox.endJob(job.toString());
     views.endJob(job);
@@ -347,6 +349,8 @@ public final class LocalPrograms implements Programs {
         files.folder());
   }
 
+  /// Builds the call for a SQL query. The only setting that a query accepts is `--each`, and only
+  /// if it is a query over the job's inputs (`InputQuery`).
   private Call query(Program.Instruction query, JobOptions options) {
     ProgramSettings unsupportedSettings =
         InputQuery.of(query).isPresent() ? query.settings().withEach(false) : query.settings();
@@ -364,6 +368,9 @@ public final class LocalPrograms implements Programs {
                 requireSandbox(query, options)));
   }
 
+  /// Builds the call for an analysis that runs a user's script, which is its only `--with` file.
+  /// That file and the software environment are given to the sandboxed script, and removed from the
+  /// settings of the analysis itself.
   private Call scripted(Program.Instruction analysis, JobOptions options) {
     ProgramSettings settings = analysis.settings();
     WithOptionFiles with = WithOptionFiles.of(settings.with());

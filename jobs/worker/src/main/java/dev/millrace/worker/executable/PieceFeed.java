@@ -8,9 +8,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/// Writes one task's piece of the input to a command's standard input. The piece consists of
-/// slices, one for each input file, and each is preceded by its file's header if it needs one. Used
-/// by one thread.
+/// Writes one task's *piece* (its part of the job's input) to a command's standard input. The piece
+/// consists of slices, one for each input file, and each is preceded by its file's header if it
+/// needs one. If a slice may not end at a record boundary, its `check` sees the bytes as they are
+/// written, and verifies the end. Used by one thread.
 final class PieceFeed implements ProgramRun.Feed {
   private final PieceInput input;
   private final List<InputSlice> slices;

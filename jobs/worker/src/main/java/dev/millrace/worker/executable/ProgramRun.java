@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 /// Supervises one execution of a sandboxed program. Three threads, called carriers, copy its
 /// standard input, output and error. The task's own thread watches the run, so a cancelled task
 /// ends regardless of what the program does.
+///
+/// A shell command usually runs inside a wrapper script. The script uses standard error to report
+/// which files the command left behind, and whether it left background processes. `DiscardedFiles`
+/// filters these reports out of the stream.
 final class ProgramRun {
   private static final int PIPE_BYTES = (int) (64 * ByteUnits.KIB);
   private static final Duration GUARD_INTERVAL = Duration.ofMillis(20);
@@ -35,7 +39,7 @@ final class ProgramRun {
   /// The carrier threads. They block in pipes, so they are platform threads. The worker's limit on
   /// concurrent tasks bounds their number.
   private static final Executor CARRIERS =
-      // house: three new threads would cost a short run too much
+      // house: a pool is used because starting three threads would slow a short run
       Executors.newCachedThreadPool(
           Thread.ofPlatform()
               .daemon()
@@ -70,8 +74,9 @@ final class ProgramRun {
   /// A failure to read the program's output. It is expected only if the program was killed.
   private volatile @Nullable IOException outputFailure;
 
-  /// The names of the idle background processes that were killed. Null until the wrapper script
-  /// reports that the command has exited and left background processes.
+  /// The result of waiting for the command's background processes: the names of those that were
+  /// killed because they were idle. Null until the wrapper script reports that the command has
+  /// exited and left background processes.
   private volatile @Nullable CompletableFuture<List<String>> background;
 
   /// Whether the sink is busy with output, rather than waiting for more.
@@ -137,7 +142,8 @@ final class ProgramRun {
     }
   }
 
-  /// Runs the program to its end, with one thread for input and output.
+  /// Runs the program until it ends. A single carrier thread runs `exchange`, which both writes the
+  /// program's input and reads its output.
   Ended run(Subprocess.Exchange exchange) {
     return runCarriers(
         () -> {},
@@ -342,7 +348,8 @@ final class ProgramRun {
   private void log(byte[] bytes) {
     if (bytes.length > 0) {
       context.log(bytes, 0, bytes.length);
-      // A reaction to SIGTERM, such as "Interrupted system call", doesn't explain a time-out.
+      // Once the time limit has passed, further messages are only reactions to SIGTERM, such as
+      // "Interrupted system call". They don't explain the time-out, so keep the earlier last line.
       if (!running.isOutOfTime()) {
         lastLine.add(bytes, bytes.length);
       }

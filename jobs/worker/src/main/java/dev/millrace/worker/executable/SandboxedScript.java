@@ -25,8 +25,9 @@ record SandboxedScript(
     implements Script {
   private static final int BUFFER_BYTES = (int) (64 * ByteUnits.KIB);
 
-  /// Errors that are reported as the script's own failure: those of the script, of its file names,
-  /// and of an unusable environment.
+  /// The errors that are reported as the script's own failure, instead of failing the task. They
+  /// mean that the script failed or exceeded a limit, wrote a file with an invalid name, or has an
+  /// unusable environment.
   private static final Set<ErrorCode> SCRIPT_ERRORS =
       Set.of(
           ErrorCode.PROGRAM_FAILED,
@@ -34,6 +35,8 @@ record SandboxedScript(
           ErrorCode.INVALID_KEY,
           ErrorCode.INVALID_ARGUMENT);
 
+  /// Runs the script over `input`. If it exceeds a limit while `limitFactor` is still 1, the error
+  /// is thrown, so that the task is retried with higher limits.
   @Override
   public Result run(String interpreter, InputStream input, TaskContext context) {
     String path = (file.bucket() + "/" + file.key()).replace("'", "'\\''");

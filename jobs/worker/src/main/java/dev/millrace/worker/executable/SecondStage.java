@@ -12,15 +12,18 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 
-/// The second stage of a shell command job that has a reduce command (`--reduce`) or keeps a single
-/// header. In the first stage, each task ran the command on one piece of the input. The reduce
-/// command reads the output of all pieces in one task. Without a reduce command, each task copies
-/// one piece's output, leaving out repeated headers.
+/// The second stage of a shell command job that has a reduce command (`--reduce`), or whose result
+/// must contain its header only once. In the first stage, each task ran the command on one *piece*
+/// (part) of the input.
+///
+/// With a reduce command, this stage is a single task that feeds the output of all pieces to that
+/// command. Without one, each task copies one piece's output, leaving out repeated headers.
 record SecondStage(Optional<String> reduce, List<Part> parts, Shell shell) implements Stage {
   /// The range of a piece's output to copy.
   ///
-  /// @param headerBytes the length of a header that follows this range. These headers are merged,
-  ///   and written before the first piece
+  /// @param to the end of the range, or `Long.MAX_VALUE` to copy to the end of the output
+  /// @param headerBytes the length of the header that the piece wrote after this range, or 0 if
+  ///   there is none. The headers of all pieces are merged, and written before the first piece
   record Part(long from, long to, int headerBytes) {
     static Part skipping(int skippedBytes) {
       return new Part(skippedBytes, Long.MAX_VALUE, 0);

@@ -22,10 +22,12 @@ final class SharedPaths {
   /// The only shared temporary folder that programs can write to at the `restricted` sandbox level.
   private static final String SHARED_MEMORY = "/dev/shm";
 
-  /// Matches a temporary folder at the start of a path, after a short option as in `-T/tmp`, or at
-  /// the start of a string in a Python pickle (byte `8C` and a length). Defaults such as
-  /// `${TMPDIR:-/tmp}` and `get("TMPDIR", "/tmp")` don't count. Nor does the name of a Python
-  /// source file, which is part of every pickled function.
+  /// Matches a temporary folder in three positions: at the start of a path, after a short option as
+  /// in `-T/tmp`, and at the start of a string in a Python pickle, where it follows the byte `8C`
+  /// and a length.
+  ///
+  /// It doesn't match a default value, as in `${TMPDIR:-/tmp}` or `get("TMPDIR", "/tmp")`. It also
+  /// doesn't match the path of a Python source file, because every pickled function contains one.
   private static final Pattern FOLDER =
       Pattern.compile(
           "/(?:(?<![\\w/.~})*-]/)|(?<=\\s-[A-Za-z]/)|(?<=\\x8C./))(?<!TMPDIR.{1,8}/)(?<!\\$\\w{1,64}\"/)(?<![})]\"/)(dev/shm|var/tmp|tmp)(?![\\w.-])(?![\\w/.@+-]*\\.py\\b)");

@@ -39,9 +39,12 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Runs the shell commands of one job in sandboxes. It builds each command's environment and
-/// limits, and turns failures into error messages with advice. A *run* is one execution of the
-/// command, and *shipped* files are those sent with `--ship`.
+/// Runs the shell commands of one job in sandboxes. It builds each command's variables and limits,
+/// and turns failures into error messages with advice.
+///
+/// A *run* is one execution of a command, and *shipped* files are those sent with `--ship`. The
+/// *job's environment* is the stored software or container image that `--environment` selects. In
+/// contrast, the maps named `environment` hold environment variables.
 final class Shell {
   /// The shell and its options. A command fails if any part of a shell pipeline fails, or if it
   /// uses an unset variable.
@@ -50,7 +53,8 @@ final class Shell {
 
   private static final String SYSTEM_PATH = "/usr/local/bin:/usr/bin:/bin";
 
-  /// The target of the link `/out`. See [FolderFiles].
+  /// The folder in which a command writes its output files. Inside the sandbox, `/out` is a link to
+  /// it. See [FolderFiles].
   private static final String REAL_OUTPUT_FOLDER = "/tmp/out";
 
   /// Matches the messages with which bash and `env` report a missing command.
@@ -83,7 +87,8 @@ final class Shell {
           "JULIA_NUM_THREADS",
           "GOMAXPROCS");
 
-  /// Makes the stored files of one run visible.
+  /// Makes the stored files that a run may open, which are its input file and the `--with` files,
+  /// visible inside its sandbox.
   interface Viewer {
     RunFiles show(Optional<InputFile> input, TaskContext context);
   }
@@ -93,17 +98,20 @@ final class Shell {
   private final ShippedFiles files;
   private final Environments environments;
 
-  /// The paths at which the job's environment was created, once a run has unpacked it.
+  /// The paths at which the job's environment was originally created. Empty until a run has
+  /// unpacked the environment.
   private volatile List<Path> environmentPrefixes = List.of();
 
-  /// Whether the job's environment is a container image, once a run has unpacked it.
+  /// Whether the job's environment is a container image. False until a run has unpacked the
+  /// environment.
   private volatile boolean inImage;
 
   private final List<Shipped> shipped;
   private final ProgramSettings settings;
   private final JobOptions options;
 
-  /// The result of [#findSharedPaths] for the mapper and for the reducer.
+  /// Caches the result of [#findSharedPaths] for each command. A job has at most two commands, the
+  /// mapper and the reducer.
   private final Map<String, List<String>> sharedPaths = new ConcurrentHashMap<>();
 
   Shell(
@@ -143,8 +151,11 @@ final class Shell {
         context);
   }
 
-  /// Runs a command in an empty folder, and passes the files that it leaves to `beginFile` and
-  /// `output`. The command receives its piece number, which it can use in file names.
+  /// Runs a command in an empty folder, and collects the files that it leaves there. Each file's
+  /// name is passed to `beginFile`, and its contents are then written to `output`.
+  ///
+  /// The variable `MILLRACE_PIECE` holds the number of the task, which the command can use in file
+  /// names.
   void runForFiles(
       String command,
       String input,
@@ -159,9 +170,12 @@ final class Shell {
     files.requireComplete();
   }
 
-  /// Records any shared temporary folders ([SharedPaths]) that the job mentions, for a warning. If
-  /// there are any, returns the command prefixed with a `umask` that hides its files there from the
-  /// machine's other users, unless the job is unsandboxed.
+  /// Handles a command that may use the machine's shared temporary folders, such as `/tmp`. These
+  /// are only shared if the sandbox has no namespaces.
+  ///
+  /// Each such folder that the job mentions (see [SharedPaths]) is recorded for a warning. If there
+  /// are any and the job is sandboxed, the command is returned with a `umask` in front, which hides
+  /// its files from the machine's other users. Otherwise it is returned unchanged.
   private String guardSharedPaths(String command, TaskContext context) {
     if (hasNamespaces()) {
       return command;
@@ -302,7 +316,8 @@ final class Shell {
     THREAD_COUNTS.forEach(name -> environment.putIfAbsent(name, count));
   }
 
-  /// The limits of this attempt.
+  /// Returns the limits for this attempt of a task. They are the job's limits, raised if an earlier
+  /// attempt reached one, with the memory capped at the amount reserved for the attempt.
   static TaskLimits limits(JobOptions options, TaskContext context) {
     return options
         .limits()
@@ -366,6 +381,8 @@ final class Shell {
     return request(words, environment, limits).withEnvironment(root);
   }
 
+  /// Builds the sandbox request. It is relaxed if the job is *trusted*, which means that the node's
+  /// owner or an administrator submitted it directly.
   private SandboxRequest request(
       List<String> words, Map<String, String> environment, TaskLimits limits) {
     SandboxRequest strict = strictRequest(words, environment, limits);

@@ -30,8 +30,8 @@ public final class ShippedFiles {
   /// Before another file is fetched, the unused copies are trimmed to this total size.
   public static final long MAX_IDLE_BYTES = 4 * ByteUnits.GIB;
 
-  /// One cached file or folder. Only the thread that holds its monitor fetches it, and the lock of
-  /// [ShippedFiles] guards the other fields.
+  /// One cached file or folder. A thread must hold this object's monitor to fetch the file. The
+  /// lock of [ShippedFiles] guards `users` and `usedSinceLastSweep`.
   private static final class Copy {
     final Path path;
 
@@ -85,8 +85,8 @@ public final class ShippedFiles {
     return folder;
   }
 
-  /// Returns the local path of a shipped file's exact version, which is valid while the file is
-  /// held.
+  /// Returns the local path for a specific version of a shipped file. The path is valid while a
+  /// `Hold` on the file is open.
   Path localPath(Shipped exact) {
     return folder.resolve(
         exact.content().version().orElseThrow() + (exact.folder() ? ".folder" : ""));

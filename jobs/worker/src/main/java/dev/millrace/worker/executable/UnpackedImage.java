@@ -28,8 +28,8 @@ public record UnpackedImage(
       "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
   /// Makes the shell stop on errors. The options are set inside the script, so that they don't
-  /// apply to the image's `BASH_ENV`. Using `command` keeps a shell that lacks `pipefail` from
-  /// exiting.
+  /// apply to the startup file that the image's `BASH_ENV` names. The prefix `command` prevents a
+  /// shell that doesn't support `pipefail` from exiting on that option.
   private static final String STRICT_MODE = "set -eu; command set -o pipefail 2> /dev/null || :; ";
 
   /// Describes an unpacked image, and finds its shell.
@@ -40,8 +40,8 @@ public record UnpackedImage(
     Map<String, String> variables = new HashMap<>(settings.variables());
     variables.keySet().removeIf(name -> !SandboxRequest.isVariableName(name));
     String path = variables.computeIfAbsent("PATH", _ -> DEFAULT_PATH);
-    // The sandbox hides the image's /etc/ld.so.preload, so its libraries are listed in LD_PRELOAD
-    // instead, which affects only the image's own programs.
+    // The sandbox hides the image's /etc/ld.so.preload, so the libraries in that file are listed in
+    // LD_PRELOAD instead. Unlike the file, the variable affects only the image's own programs.
     for (String library : files.preloadedLibraries()) {
       variables.merge("LD_PRELOAD", library, (first, next) -> first + ":" + next);
     }

@@ -27,7 +27,8 @@ public final class WaitingProcesses implements AutoCloseable {
   /// An unused process is stopped after this many calls of [#removeIdle].
   static final int MAX_IDLE_ROUNDS = 12;
 
-  /// The properties of a process that are fixed when it starts.
+  /// The properties of a process that are fixed when it starts. A waiting process can serve any
+  /// task whose process has the same shape.
   ///
   /// @param process the process without its inputs
   private record Shape(Subprocess process, boolean hasInputs) {
@@ -61,14 +62,14 @@ public final class WaitingProcesses implements AutoCloseable {
   @GuardedBy("this")
   private long rounds;
 
-  /// No process starts before [#enable].
+  /// Creates an empty pool. No process starts until [#enable] is called.
   public WaitingProcesses(Sandbox sandbox, Views views) {
     this.sandbox = sandbox;
     this.views = views;
   }
 
-  /// Enables prestarting, which pays off on a long-running node. A command that runs a single query
-  /// would only lose time.
+  /// Enables prestarting, which pays off on a long-running node. It would only slow down a
+  /// command-line invocation that runs a single query.
   public synchronized void enable() {
     enabled = true;
   }
@@ -102,6 +103,8 @@ public final class WaitingProcesses implements AutoCloseable {
     }
   }
 
+  /// Starts a process and adds it to the pool. If the process needs inputs, it gets an empty input
+  /// folder, which `take` fills later. Nothing is started if such a folder can't be prepared.
   private void start(Shape shape) {
     try {
       Optional<EmptyInputs> inputs =

@@ -13,10 +13,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/// Adapts a plug-in's call to the internal [Call] interface, and guards against plug-in code that
-/// throws, hangs or returns invalid values. The way the input is split is read once and cached, so
-/// the plug-in can't change it later.
+/// Adapts a plug-in's call (one of its programs, with the options already parsed) to the internal
+/// [Call] interface. It guards against plug-in code that throws, hangs or returns invalid values.
 ///
+/// @param split how the input is divided into *pieces*, one for each task. It is read from the
+///   plug-in once, so the plug-in can't change it later
 /// @param summary computes the job's result from the *states* (intermediate results) of all tasks.
 ///   Empty if the tasks write the result themselves
 record GuardedCall(

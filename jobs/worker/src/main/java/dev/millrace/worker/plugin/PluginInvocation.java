@@ -15,25 +15,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One call into a plug-in's code, which can be abandoned if the plug-in hangs. Processing a task's
-/// input happens on the task's own thread ([#runOnTaskThread]). Other calls, such as parsing
-/// options or combining results, have no task or can't check for cancellation, so they run on one
-/// of the plug-in's threads ([#runOnPluginThread]).
+/// One call into a plug-in's code, which can be abandoned if the plug-in hangs.
 ///
-/// ```
-///   running ──────────────────────────────► ended
-///      │ cancelled, or a request failed       ▲
-///      ▼                                      │
-///   stopped ──────────────────────────────────┤
-///      │ no end within a second               │
-///      ▼                                      │
-///   left behind ──────────────────────────────┘
-/// ```
+/// A call that processes a task's input runs on the task's own thread ([#runOnTaskThread]). Other
+/// calls, such as parsing options or combining results, have no task or can't check for
+/// cancellation, so they run on one of the plug-in's threads ([#runOnPluginThread]).
 ///
 /// The plug-in reaches Millrace only through *requests*, such as reading or writing, which go
-/// through [#serveRequest]. When the call is *stopped*, all further requests fail in the same way,
-/// and the result is ignored. So a call that is *left behind* (abandoned) can continue to run, but
-/// can no longer use Millrace, and another thread may clean up after it.
+/// through [#serveRequest].
+///
+/// A call normally runs until it ends. If it is cancelled, or one of its requests fails, the call
+/// is *stopped*: all further requests fail with the same error, and the result is ignored. If a
+/// stopped call doesn't end within a second, it is *left behind* (abandoned). Its code may continue
+/// to run, and may still end later. But it can no longer use Millrace, so another thread can clean
+/// up after it.
 ///
 /// @param <T> the type that the plug-in returns
 final class PluginInvocation<T> {
@@ -43,8 +38,9 @@ final class PluginInvocation<T> {
   /// The maximum length of an error message supplied by a plug-in.
   private static final int MESSAGE_CHARS = 2000;
 
-  /// The number of stack frames that must be free before Millrace serves a plug-in's request. They
-  /// amount to at least 32 KiB, even when compiled.
+  /// The number of stack frames that must be free before Millrace serves a plug-in's request.
+  /// `requireStack` tests this by recursing that deep. The frames amount to at least 32 KiB, even
+  /// after JIT compilation.
   private static final int FREE_FRAMES = 4096;
 
   /// The plug-in's code.
@@ -157,9 +153,10 @@ final class PluginInvocation<T> {
   }
 
   /// Waits briefly for a stopped call to end, and otherwise leaves it behind. A slow request isn't
-  /// the plug-in's fault, so the wait restarts while a request is being served.
+  /// the plug-in's fault, so the wait restarts as long as `lock` is held, which means that a
+  /// request is being served.
   ///
-  /// @param cleanUp runs if the call is left behind, before its thread can continue
+  /// @param cleanUp runs if the call is left behind, before the call's thread can continue
   private void awaitStop(Runnable cleanUp) {
     do {
       if (awaitEnd(plugin.timeouts().stopNanos())) {
@@ -248,12 +245,12 @@ final class PluginInvocation<T> {
     }
   }
 
-  /// Serves a plug-in's request on the thread of the call. While the request runs, the plug-in's
-  /// context class loader and interrupt flag are set aside.
+  /// Serves a plug-in's request on the thread of the call. While the request runs, the thread has
+  /// Millrace's context class loader and a cleared interrupt flag. Both are restored afterwards.
   ///
   /// @param what a description of the plug-in's action for error messages, such as `it read`
-  /// @throws MillraceException the failure of this or of an earlier request, CANCELLED, or
-  ///   PLUGIN_FAILED on any other thread
+  /// @throws MillraceException if this request or an earlier one failed; CANCELLED if the task was
+  ///   cancelled; PLUGIN_FAILED if this isn't the thread of the call
   /// @throws StackOverflowError before anything is done, when the stack is almost full
   void serveRequest(String what, Request request) {
     requireCallThread(what);

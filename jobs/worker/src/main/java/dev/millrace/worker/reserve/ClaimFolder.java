@@ -66,8 +66,9 @@ final class ClaimFolder {
     }
   }
 
-  /// Returns the effective claims other than `own`, and deletes those of processes that have ended.
-  /// A suspended process keeps its granted claims, but its waiting claims don't hold up others.
+  /// Returns the claims other than `own` that count against it, and deletes the claims of processes
+  /// that have ended. The granted claims of a suspended process still count, but its waiting claims
+  /// don't, so that they don't hold up other processes.
   List<ResourceClaim> otherClaims(ClaimFile own) throws IOException {
     List<ClaimFile> files;
     try (Stream<Path> entries = Files.list(path)) {

@@ -13,17 +13,17 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The bytes of one file in a [ScratchTree]. They are in exactly one of four places. Thread-safe.
+/// The bytes of one file in a [ScratchTree]. Thread-safe.
 ///
-/// ```
-///              grows              is only appended to             is closed or read
-///     memory ────────▶ disk ────────────────────────▶ uploading ───────────────────▶ store
-///        ▲              ▲                                                              │
-///        └──────────────┴────────────────────── is changed ────────────────────────────┘
-/// ```
+/// The bytes are in exactly one of four places: in memory, on the local disk, in an upload that is
+/// in progress, or in the store. A new file starts in memory, and moves to disk when it grows. If
+/// it is only appended to and becomes large, it may be uploaded while it is being written. The
+/// upload is finished when the file is closed or read, and the bytes are then in the store. A file
+/// that was attached from the store starts there.
 ///
-/// A new file starts in memory, and a stored file in the store. A file that has been copied back
-/// from the store is not uploaded early again, so no access pattern copies it over and over.
+/// Changing a file whose bytes are in the store copies them back to memory or disk. Such a file is
+/// not uploaded again while it is being written, so no access pattern can copy it back and forth
+/// repeatedly.
 final class FileContent {
   /// The largest file that stays in memory. This saves creating a file on the disk.
   private static final int MAX_IN_MEMORY_BYTES = (int) (64 * ByteUnits.KIB);
@@ -40,7 +40,7 @@ final class FileContent {
   /// Written only under the lock, but volatile so that `stat` doesn't wait for a slow write.
   private volatile long sizeBytes;
 
-  /// The bytes in memory, followed by zeros. Null when they are somewhere else.
+  /// The file's bytes, padded with zeros to the array's length. Null when the file isn't in memory.
   @GuardedBy("this")
   private byte @Nullable [] memory = EMPTY;
 
@@ -144,7 +144,8 @@ final class FileContent {
     onlyAppended = true;
   }
 
-  /// Replaces stored bytes with a local copy of their beginning. A failure changes nothing.
+  /// If the file is in the store or is being uploaded, copies its first `lengthBytes` bytes to
+  /// memory or disk so that they can be changed. If the copy fails, the file stays in the store.
   @GuardedBy("this")
   private void copyFromStore(long lengthBytes) {
     StoredFile source = finishUploadAndGetStored().orElse(null);

@@ -89,8 +89,9 @@ final class ScratchSpace implements AutoCloseable {
     heap.contents().release(bytes);
   }
 
-  /// Counts the change in a file's size, or fails with ENOSPC. A hole counts in full, so that a
-  /// write to a mapped file, which can't report a failure, always fits.
+  /// Counts the change in a file's size against the scratch limit, or fails with ENOSPC. A hole in
+  /// a sparse file counts in full. A later write through a memory mapping therefore always fits,
+  /// which matters because such a write can't report a failure.
   synchronized void accountForResize(long oldBytes, long newBytes) {
     long more = blocks(newBytes) - blocks(oldBytes);
     if (more > freeBlocks) {

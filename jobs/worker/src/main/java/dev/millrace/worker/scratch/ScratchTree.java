@@ -28,8 +28,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The writable file system that one command sees through FUSE. Names and attributes are kept in
-/// memory. Files and folders from the store can be attached before the command starts; a stored
-/// folder is listed when it is first used.
+/// memory. Files and folders from the store can be attached before the command starts. The stored
+/// entry is the inode's `origin`, and its attributes, folder listing or link target are read only
+/// when they are first needed. An inode is `pinned` if it is an attachment point or a folder above
+/// one.
 ///
 /// Thread-safe. The tree's lock is never held while a [FileContent] is read or changed, so a slow
 /// transfer delays only the programs that use that file.
@@ -387,9 +389,9 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     return addKernelReference(inode);
   }
 
-  /// Creates a hard link. In a container, a read-only or individually attached file would be on
-  /// another mount, so linking it fails with `EXDEV`. Tools such as `cp -l` and Python's `shutil`
-  /// then copy it.
+  /// Creates a hard link. Linking a read-only or individually attached file fails with `EXDEV`, as
+  /// it would in a container, where such a file is on another mount. Tools such as `cp -l` and
+  /// Python's `shutil` then copy the file.
   @Override
   public synchronized Node link(int number, int folder, String name) {
     Inode inode = inode(number);
@@ -465,19 +467,21 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     return space.freeBytes();
   }
 
-  /// The first failure of the disk or the store. The program only got an error number for it, and
-  /// the methods of this class throw an [Errno.ErrnoException].
+  /// Returns the first failure of the disk or the store. The methods of this class throw only an
+  /// [Errno.ErrnoException] for such a failure, so the program saw just an error number.
   public Optional<MillraceException> failure() {
     return space.failure();
   }
 
-  /// Frees the scratch space. Uploads belong to their [Upload.Source].
+  /// Frees the scratch space. Uploads are not discarded here, because their [Upload.Source] owns
+  /// them.
   @Override
   public void close() {
     space.close();
   }
 
-  /// An inode as the worker reads it, before or after the run.
+  /// A view of an inode that lets the worker read it directly, without the mount, before or after
+  /// the command runs.
   private final class Contents implements TreeEntry {
     private final Inode inode;
 

@@ -14,18 +14,24 @@ import java.util.concurrent.TimeUnit;
 /// fair queueing (Goyal, Vin and Cheng, 1996) twice: among the levels, and among the jobs in each
 /// level.
 ///
-/// Each level has a *pace*: its time, weighted by job priority and scaled so that all levels
-/// advance equally fast when each gets its target share. Within a level, each job has a *served*
-/// time. Both count only time during which some task was waiting, so using an uncontended slot
-/// costs nothing.
+/// Two counters decide the order, and the lowest value goes first:
+/// - A level's *pace* is the time that its jobs have received, weighted by priority. It is scaled
+///   so that all levels advance equally fast when each gets its target share. For example, level 1
+///   should get half as much time as level 0, so its time counts double.
+/// - A job's *served* time is the weighted time that it has received in its current level.
 ///
-/// The *virtual* pace is that of the level that most recently got a slot, and each level likewise
-/// has a virtual served time. When a job starts waiting or changes level, it and its level are
-/// raised to these virtual values. They get their share from then on, but no credit for the past,
-/// when they wanted less. Otherwise a level that was idle, or had too few tasks to use its share,
-/// would return with a far lower pace and starve the others until it caught up. Only level 0 may
-/// keep some credit, one small quantum (time slice) per slot, so that a small job starts
-/// immediately in as many slots as it can use.
+/// Both counters advance only while some task is waiting, so using an uncontended slot costs
+/// nothing.
+///
+/// A level that was idle, or had too few tasks to use its share, falls far behind in pace, and
+/// could then starve the others until it caught up. To prevent this, the class keeps a *virtual
+/// pace*, which is the pace of the level that most recently got a slot. Each level likewise has a
+/// *virtual served time*, which is that of the job in it that most recently got a slot. When a job
+/// starts waiting or changes level, its served time and its level's pace are raised to at least
+/// these virtual values. They get their share from then on, but no credit for the past.
+///
+/// The exception is level 0, which may keep a credit of one small quantum (time slice) per slot.
+/// This lets a small job start immediately in as many slots as it can use.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class JobCpuAccounting {
@@ -149,8 +155,9 @@ final class JobCpuAccounting {
     }
   }
 
-  /// Charges a job for slot time, dividing it among the levels that the job passes through.
-  /// Otherwise a long slice that began at level 0 would count against all small jobs.
+  /// Charges a job for slot time. If the job moves to another level during that time, each level is
+  /// charged only for its own part. Otherwise a long slice that began at level 0 would be charged
+  /// entirely to that level, and would delay all small jobs.
   private void chargeSlotTime(JobCpuUsage usage, long nanos, boolean contended) {
     for (long left = nanos; left > 0; ) {
       long part =
@@ -170,8 +177,10 @@ final class JobCpuAccounting {
     paceNanos[usage.level] += QueueLevels.pace(usage.level, charged);
   }
 
-  /// Replaces the provisional slot time with the reported CPU time. Any excess of CPU time is
-  /// charged as if a slot had been held for it, up to 30 s.
+  /// Accounts for a task's report of its CPU time. Until now, the time for which the task held its
+  /// slot has stood in for CPU time in determining the job's level, and the reported time now
+  /// replaces it. If the task used more CPU time than slot time, the excess is also charged as if
+  /// it had held a slot that much longer, up to 30 s.
   ///
   /// @param contended whether a task is waiting
   void report(JobCpuUsage usage, long heldNanos, long cpuNanos, boolean contended) {

@@ -160,7 +160,7 @@ public final class SliceGate {
     }
   }
 
-  /// Waits for a slot again after `goOutside`.
+  /// Waits for a slot again after `releaseSlotTemporarily`.
   ///
   /// @return the time waited, in nanoseconds
   long reacquireSlot(SlotHandle handle) {

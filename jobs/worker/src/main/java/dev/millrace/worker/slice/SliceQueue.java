@@ -11,46 +11,53 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// A multilevel feedback queue that decides which pipelines hold a slot. A pipeline is one attempt
-/// of a job's task. Small and urgent jobs overtake large ones, but no job starves. See decision 15.
+/// A multilevel feedback queue that decides which pipelines hold a slot. A *pipeline* is one
+/// attempt of a job's task. Small and urgent jobs overtake large ones, but no job starves. See
+/// decision 15.
 ///
-/// ```
-///   add ──► WAITING ────── grant ─────► RUNNING ── revokeLate ──► LATE
-///             ▲  ▲                      │     │                  │    │
-///             │  └────── requeue ───────┤     │                  │    │
-///             │  └────── requeue ───────│─────│──────────────────┘    │
-///          comeBack                     │     │                       │
-///             └────── OUTSIDE ◄─────────┴─────│────── goOutside ──────┘
-///
-///   each of them ── remove ──► GONE
-/// ```
+/// | from | to | by |
+/// |---|---|---|
+/// | (new) | WAITING | `add` |
+/// | WAITING | RUNNING | `grant` |
+/// | RUNNING | LATE | `revokeLate` |
+/// | RUNNING, LATE | WAITING | `requeue` |
+/// | RUNNING, LATE | OUTSIDE | `goOutside` |
+/// | OUTSIDE | WAITING | `comeBack` |
+/// | any state | GONE | `remove` |
 ///
 /// A WAITING pipeline wants a slot, a RUNNING one has a slot, and an OUTSIDE one is blocked on
-/// something else, such as a disk. A LATE pipeline runs without a slot: it failed to notice for 5
-/// ms that it had to yield, so its slot went to another. A pipeline that hangs, or that waits for
-/// memory held by a pipeline without a slot, therefore blocks no other. At most `slots` pipelines
-/// are RUNNING, and after [#grant] no slot is free while a pipeline is WAITING.
+/// something else, such as a disk. At most `slots` pipelines are RUNNING, and after [#grant] no
+/// slot is free while a pipeline is WAITING.
+///
+/// Running pipelines check regularly whether they must yield. One that is 5 ms late in doing so
+/// loses its slot to another pipeline, and keeps running without a slot in the LATE state. A
+/// pipeline that hangs therefore blocks no other. Nor does one that waits for memory held by a
+/// pipeline without a slot.
 ///
 /// **Order.** A job's level depends on the CPU time that its pipelines have used on this worker
 /// ([QueueLevels]), and [JobCpuAccounting] chooses the next level and job. Within a job the oldest
 /// pipeline goes first, so that the parts of a result arrive in order.
 ///
-/// **Preemption.** A running pipeline yields at the end of its quantum if a waiting one ranks ahead
-/// of it. Within its quantum, it yields only to a higher-ranked pipeline that can't wait. That is
-/// one whose job is small (level 0) and has used at least a small quantum less than the running
-/// job, or one that is returning from OUTSIDE and will soon leave again. No slot therefore has to
-/// be kept empty for small jobs: they take over the slots of larger jobs at the next check, even if
-/// there is only one slot.
+/// **Preemption.** A running pipeline yields at the end of its *quantum* (time slice) if a waiting
+/// one ranks ahead of it. Before then, it yields only to a pipeline that both ranks ahead and is
+/// *urgent*. A waiting pipeline is urgent in two cases:
+/// - Its job is small (level 0), and has used less time than the running job by at least
+///   `QueueLevels.SMALL_QUANTUM_NANOS`.
+/// - It is returning from OUTSIDE, and is expected to leave again soon.
+///
+/// No slot therefore has to be kept empty for small jobs: they take over the slots of larger jobs
+/// at the next check, even if there is only one slot.
 ///
 /// **Charging.** A job is charged for the time that it held a slot, or for its CPU time if that is
-/// greater, as with a multithreaded process. One report charges at most 30 s of such CPU time.
+/// greater, as with a multithreaded process. One report charges at most 30 s of such excess CPU
+/// time.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock, and never go backwards. The cost
 /// of an operation grows with the number of pipelines, of which there are only a few per slot.
 final class SliceQueue {
-  /// How long a pipeline may fail to notice that it has to yield. After that its slot goes to
-  /// another pipeline, so one more pipeline runs than there are slots until the late one checks.
-  /// That is better than making a small job wait for a large one.
+  /// How long a pipeline may fail to notice that it has to yield before its slot goes to another
+  /// pipeline. Until the late pipeline checks, there is then one more pipeline running than there
+  /// are slots. That is better than making a small job wait for a large one.
   static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /// How often a running pipeline checks whether to yield while an urgent pipeline (see
@@ -256,9 +263,9 @@ final class SliceQueue {
     accounting.close(entry.usage);
   }
 
-  /// Revokes the slots of pipelines that are overdue to yield, but only as many as waiting
-  /// pipelines are entitled to. Any further slot would go to a pipeline out of turn, for a whole
-  /// quantum.
+  /// Revokes the slots of pipelines that are overdue to yield. It revokes no more slots than there
+  /// are waiting pipelines entitled to one, because any further slot would go to a pipeline out of
+  /// turn, for a whole quantum.
   ///
   /// @return whether any slot was revoked, in which case [#grant] has one to give
   boolean revokeLate(long now) {

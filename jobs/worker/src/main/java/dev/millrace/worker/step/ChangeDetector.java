@@ -96,6 +96,9 @@ final class ChangeDetector {
     folder.children().forEach((name, child) -> compare("", prefix + name, child, null));
   }
 
+  /// Records a file or link that exists after the command. If its bytes are those of a stored file,
+  /// it is recorded as a copy of that version, or not at all if it is the same file with the same
+  /// attributes. Otherwise it is recorded as a new file.
   private void compareFile(ObjectKey key, @Nullable TreeEntry before, TreeEntry after) {
     FileAttributes attributes = attributes(after.entry());
     if (after.storedEquivalent().orElse(null) instanceof Snapshot.PinnedFile source) {
@@ -109,7 +112,12 @@ final class ChangeDetector {
     }
   }
 
-  /// Records the changes in a folder and below it.
+  /// Records the changes in a folder and below it. A folder that is still equivalent to its stored
+  /// original is skipped.
+  ///
+  /// A marker is written if the folder's mode has changed. An empty folder also gets one, unless it
+  /// already has a marker with the same modification time, or is a bind's root that was empty
+  /// before too.
   ///
   /// @param isBindRoot whether this is the bound folder itself, which may not have existed before
   private void compareFolder(
@@ -122,7 +130,7 @@ final class ChangeDetector {
       return;
     }
     if (!prefix.isEmpty()) {
-      var _ = new ObjectKey(prefix); // This limits the depth of the recursion.
+      var _ = new ObjectKey(prefix); // Rejects a key that is too long, which limits the recursion.
     }
     Map<String, ? extends TreeEntry> old = before == null ? Map.of() : before.children();
     Entry entry = after.entry();

@@ -212,8 +212,8 @@ final class Snapshot implements AutoCloseable {
       }
     }
 
-    /// Returns the folder's marker, if any. It is the first key of the listing, so one page is
-    /// enough.
+    /// Returns the folder's marker, if any. The marker is the first key of the listing, so this
+    /// reads the first page, unless that has already been read.
     private synchronized Optional<Listed> marker() {
       if (next.equals(Optional.of(request))) {
         readPage();

@@ -79,7 +79,9 @@ final class StepFolders implements AutoCloseable {
     return binds.containsKey(path);
   }
 
-  /// Builds the tree, and returns the image with its mounts.
+  /// Builds the tree, and returns the image with the mounts that make the tree visible in the
+  /// container. The working folder is created in the tree if it is inside a bind or temporary
+  /// folder, or if the image lacks it.
   ///
   /// @param progress is called regularly while files are copied
   ImageRoot mountIn(ImageRoot image, String workingFolder, Runnable progress) {
@@ -94,7 +96,7 @@ final class StepFolders implements AutoCloseable {
       }
       Path host = expose(progress);
       if (copy != null && !isBind(MountPoints.TMP)) {
-        needed.remove(MountPoints.TMP); // It stays in memory, where it needs no encryption.
+        needed.remove(MountPoints.TMP); // Keep /tmp in memory, so it needs no encryption.
       }
       List<Bind> mounts =
           MountPoints.covering(needed, files).stream().map(path -> mount(host, path)).toList();
@@ -129,7 +131,8 @@ final class StepFolders implements AutoCloseable {
   }
 
   /// Returns the sandbox mount for a path of the tree. It is writable if the path, or any bind or
-  /// temporary folder below it, is writable.
+  /// temporary folder below it, is writable. The paths below `path` sort between `path + "/"` and
+  /// `path + "0"`, because '0' is the character after '/'.
   private Bind mount(Path hostRoot, String path) {
     Entry.Kind kind = tree.root().find(path).orElseThrow().kind();
     if (kind == Entry.Kind.LINK) {

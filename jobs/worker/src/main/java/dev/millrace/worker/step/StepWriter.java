@@ -32,17 +32,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the bytes that one attempt of a workflow step produces: its standard output and error,
-/// the large files that are uploaded early, while the command is still writing them, and the other
-/// changed files when it ends. Closing the writer frees everything that hasn't been handed over
-/// with [#keep]. Thread-safe.
+/// Stores the bytes that one attempt of a workflow step produces. Thread-safe.
+///
+/// Standard output and standard error are stored as they are written. A large file may be stored by
+/// an *early upload*, while the command is still writing it. All other changed files are stored
+/// when the command ends. Closing the writer frees everything that hasn't been handed over with
+/// [#keep].
 public final class StepWriter implements AutoCloseable {
   /// The number of concurrent early uploads. Each holds a chunk buffer for as long as the command
   /// keeps its file open.
   private static final int MAX_EARLY_UPLOADS = 1;
 
-  /// No early upload starts once this many version ids have been used. Such uploads may turn out to
-  /// be temporary files, and enough ids must remain for the published files.
+  /// No early upload starts once this many version ids have been used. An early upload may turn out
+  /// to be a temporary file, and enough ids must remain for the files that are published.
   private static final int MAX_EARLY_VERSIONS = 40_000;
 
   /// How many small files are stored concurrently, so that they share their disk syncs.
@@ -88,8 +90,9 @@ public final class StepWriter implements AutoCloseable {
     return new Version(new ObjectKey(name), true, false, () -> {});
   }
 
-  /// Stores the files that aren't in the store yet. Files of up to 4 KiB are sent inside the step's
-  /// report while it has space, and so need no chunk and no disk sync of their own.
+  /// Stores the new files, reusing their early uploads where possible. Files of up to 4 KiB are
+  /// *inline*: they are sent inside the step's report while it has space, and so need no chunk and
+  /// no disk sync of their own.
   List<Written> store(List<ChangeDetector.NewFile> files) {
     List<Written> written = new ArrayList<>();
     List<ChangeDetector.NewFile> inline = new ArrayList<>();
@@ -99,7 +102,8 @@ public final class StepWriter implements AutoCloseable {
     long inlineBytes = 0;
     for (ChangeDetector.NewFile file : files) {
       long sizeBytes = file.content().sizeBytes();
-      // Of several hard links to an uploaded file, only one can have its chunks.
+      // If several hard links refer to one early upload, only the first can own its chunks. The
+      // others are stored again.
       if (file.content().storedEquivalent().orElse(null) instanceof Version early
           && used.add(early)) {
         written.add(early.finishAs(file.key(), file.attributes()));

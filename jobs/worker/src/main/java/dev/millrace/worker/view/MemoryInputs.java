@@ -31,15 +31,17 @@ import org.slf4j.LoggerFactory;
 
 /// Copies a command's small input files to a private folder on a tmpfs, because a copy costs less
 /// than the FUSE requests for opening and reading a file. Whenever a copy can't be made, the caller
-/// uses FUSE instead. A *run* is one execution of the command. Thread-safe. See decision 247.
+/// uses FUSE instead. Thread-safe. See decision 247.
+///
+/// A *run* is one execution of the command. The *root* is the folder on the tmpfs that holds the
+/// copies for all runs. The *view folder* is the worker's own folder in which [Views] mounts or
+/// copies stored files.
 ///
 /// ```
 /// <view folder>/memory                     a link to the root, for cleaning up after a crash
-/// /dev/shm/millrace-inputs-RANDOM          the root, closed to all but the programs' user
+/// /dev/shm/millrace-inputs-RANDOM          the root, closed to all but the commands' user
 /// /dev/shm/millrace-inputs-RANDOM/RANDOM   the /input of one sandbox
 /// ```
-///
-/// The *view folder* is the worker's own folder in which [Views] mounts or copies stored files.
 final class MemoryInputs {
   /// The largest total size of one run's inputs.
   static final long MAX_RUN_BYTES = 256 * ByteUnits.KIB;

@@ -58,8 +58,8 @@ final class MountedView implements AutoCloseable {
     }
   }
 
-  /// Acquires the copying lock. A waiting task must keep yielding its slot, because the copying
-  /// task may need it.
+  /// Acquires the copying lock. While it waits, it calls `context.check()`, which lets this task
+  /// yield its slot. The task that is copying may need that slot to finish.
   private void lock(TaskContext context) {
     try {
       while (!copying.tryLock(POLL_MILLIS, TimeUnit.MILLISECONDS)) {

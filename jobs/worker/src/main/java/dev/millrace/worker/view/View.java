@@ -49,7 +49,11 @@ final class View implements FileTree, AutoCloseable {
   private final LruMap<String, StoredFile> fileCache = new LruMap<>(MAX_CACHED_FILES);
   private final DirectReads directReads = new DirectReads();
   private volatile NavigableSet<String> paths;
+
+  /// Whether this view holds the inputs of a `Subprocess` such as the SQL engine. Those files are
+  /// read in ranges, and large ones may bypass the kernel's page cache.
   private volatile boolean randomAccess;
+
   private volatile Function<String, StoredFile> finder;
   private volatile @Nullable MillraceException failure;
 

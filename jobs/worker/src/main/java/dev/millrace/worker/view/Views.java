@@ -37,13 +37,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Exposes stored files to a worker's commands as local paths. Each set of files is a [View], which
-/// appears as a read-only folder. Nothing on the machine is changed before first use. Thread-safe.
-/// See decision 53.
+/// appears as a read-only folder in a FUSE mount. Nothing on the machine is changed before first
+/// use. Thread-safe. See decision 53.
 ///
-/// Each *run* (one execution of a command) has its own view of its input. A job's small inputs
-/// reuse the same folders, so that their runs can reuse sandboxes (decision 208), and the smallest
-/// are copied by [MemoryInputs]. The `--with` files have one view per job, so that all runs share
-/// the kernel's cache, or the copy.
+/// Each *run* (one execution of a command) has its own view of its input. How the input is exposed
+/// depends on its size:
+///
+/// - The smallest inputs are copied to memory by [MemoryInputs].
+/// - Other small inputs appear in a mount that the kernel doesn't cache. Successive runs of a job
+///   reuse the same folders for small inputs, so that they can also reuse their sandboxes (decision
+///   208).
+/// - A large input gets a new folder in a second mount, which the kernel does cache.
+///
+/// The extra files that a job mounts with `--with` have one view per job. All runs of the job
+/// therefore share the kernel's cache of those files or, if FUSE doesn't work, one copy of them.
 public final class Views implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Views.class);
   private static final String INPUT_FOLDER = "/input";
@@ -56,15 +63,20 @@ public final class Views implements AutoCloseable {
   private static final int NAME_BYTES = 16;
   private static final long CACHE_BYTES = 24 * ByteUnits.MIB;
 
-  /// A larger input gets a new folder in the mount that the kernel caches. That prevents reusing
-  /// the sandbox, but above this size the cache saves more time.
+  /// The size up to which an input counts as small. A larger input gets a new folder in the mount
+  /// that the kernel caches. The new folder prevents reusing the sandbox, but above this size the
+  /// cache saves more time than reuse would.
   private static final long SMALL_INPUT_BYTES = 8 * ByteUnits.MIB;
 
-  /// How many jobs without a running command keep their views. The limit evicts jobs whose end was
-  /// never announced because the balancer failed.
+  /// The maximum number of jobs that keep their views while none of their commands is running. The
+  /// limit evicts jobs whose end was never announced because the balancer (job scheduler) failed.
   private static final int MAX_IDLE_JOBS = 8;
 
   /// The mounts and caches, which are created on first use.
+  ///
+  /// @param mount the mount whose files the kernel caches
+  /// @param uncached the mount for reused folders, whose files are replaced between two runs and so
+  ///   must not be cached
   private record Place(
       Path folder, ViewMount mount, ViewMount uncached, BlockCache cache, MemoryInputs memory) {
     MountedView add(View view, ViewMount target) {
@@ -80,7 +92,9 @@ public final class Views implements AutoCloseable {
     return Text.hex(name);
   }
 
-  /// The views of one job. Its fields are guarded by the lock of [Views].
+  /// The views of one job. `emptyInputs` and `emptyInMemory` hold the input folders that are free
+  /// for the job's next run, and `with` is the view of its `--with` files. The fields are guarded
+  /// by the lock of [Views].
   private static final class OfJob {
     final Deque<MountedView> emptyInputs = new ArrayDeque<>();
     final Deque<Path> emptyInMemory = new ArrayDeque<>();
@@ -113,7 +127,8 @@ public final class Views implements AutoCloseable {
     this(sandbox, _ -> {});
   }
 
-  /// Creates views that report whether FUSE works. Without it, they make unencrypted copies.
+  /// Creates an instance that reports whether FUSE works. If FUSE doesn't work, files are exposed
+  /// as unencrypted copies.
   ///
   /// @param mountOutcomes receives the reason for each failed mount, and empty for each success
   public Views(Sandbox sandbox, Consumer<Optional<String>> mountOutcomes) {
@@ -232,7 +247,8 @@ public final class Views implements AutoCloseable {
         });
   }
 
-  /// Returns false, without running `cleanUp`, if the inputs can't be copied to memory.
+  /// Exposes the inputs as copies in memory. Returns false, without running `cleanUp`, if they
+  /// can't be copied there.
   private boolean addCopies(
       RunFiles files,
       Map<String, StoredFile> byName,
@@ -289,8 +305,9 @@ public final class Views implements AutoCloseable {
     }
   }
 
-  /// Exposes an input in one folder with its companion files, which belong to the same input group.
-  /// This happens even if the input is also sent on standard input.
+  /// Exposes an input in one folder together with its companions, the related files (such as an
+  /// index) that `--companion` selected. This happens even if the input is also sent on standard
+  /// input.
   private void addGroup(RunFiles files, boolean unsandboxed, TaskContext context) {
     Map<String, StoredFile> byName = new LinkedHashMap<>();
     List<Map.Entry<String, StoredFile>> group = context.inputGroup();

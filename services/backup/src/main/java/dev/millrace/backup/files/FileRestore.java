@@ -54,6 +54,11 @@ import org.jspecify.annotations.Nullable;
 /// store's current one, so it can be repeated after an interruption. It deletes nothing, and never
 /// restores files that were erased (permanently removed with `millrace erase`). Each instance is
 /// used once, by one thread.
+///
+/// In this class, `saved` is a file or bucket in the snapshot, and `present` is the file that is
+/// now at the destination. `plan` collects the consequences of the restore for the report. A
+/// request may have a *cutoff*, which marks when the user previewed the restore. Files that have
+/// changed since then are left alone.
 public final class FileRestore {
   /// The number of files whose commits may be in progress while the next file is read.
   private static final int MAX_COMMITS = 16;
@@ -86,6 +91,9 @@ public final class FileRestore {
   private final RestoreTally tally = new RestoreTally();
   private final ChangePlan.Builder plan = new ChangePlan.Builder();
   private final Choices choices;
+
+  /// Predicts what the restored files lead to in the destination bucket, such as expiry or locks,
+  /// and adds that to the plan. Empty if the bucket didn't exist when the restore began.
   private final Optional<WriteForecast> forecast;
 
   /// The move history, present only if a file has ever been moved out of the selection.
@@ -93,7 +101,10 @@ public final class FileRestore {
 
   private final Semaphore commits = new Semaphore(MAX_COMMITS);
   private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
+
+  /// The erasures that were added after `erasedAtStart` was read.
   private ErasedList erasedSince = ErasedList.EMPTY;
+
   private long erasuresReadNanos;
 
   /// The destination bucket, once it exists.
@@ -154,6 +165,9 @@ public final class FileRestore {
         new Records(store.catalog()).isFormatEnabled(FeatureFormat.RELEASE_05));
   }
 
+  /// Whether the destination bucket exists and doesn't have versioning enabled. A write to such a
+  /// bucket permanently replaces the key's *null version*, which is the version that was written
+  /// without versioning.
   private boolean overwritesPermanently() {
     return bucket.filter(it -> it.settings().replaces()).isPresent();
   }
@@ -225,7 +239,9 @@ public final class FileRestore {
     return erasedSince.covers(version, writer.savedKeys());
   }
 
-  /// Decides whether and where to restore one file, according to the user's choices.
+  /// Decides whether and where to restore one file, according to the user's choices. A destination
+  /// with an empty path is skipped: it results when a folder's own marker is restored to the root
+  /// of a bucket.
   ///
   /// @param earlier the earlier versions to restore, oldest first
   private void restore(StoredVersion saved, List<StoredVersion> earlier) {
@@ -268,7 +284,8 @@ public final class FileRestore {
   }
 
   /// Returns a name next to `destination`, such as `a (from backup).txt`, that no other file has or
-  /// had. If the restore is repeated, this returns the name of the copy that it created before.
+  /// had. If the restore is repeated, this returns the name of the copy that the earlier restore
+  /// created.
   private KeyScope unusedSiblingName(KeyScope destination, StoredVersion saved) {
     String path = KeyPaths.withSuffix(destination.path(), " (from backup)");
     return IntStream.iterate(1, number -> number + 1)
@@ -311,7 +328,9 @@ public final class FileRestore {
       tally.add(Figure.UNCHANGED, 1);
       return;
     }
-    // Overwriting a damaged version with its own content destroys nothing worth keeping.
+    // The write destroys data if it replaces a null version, unless that is the current version and
+    // is identical to the saved file. Overwriting such a version, even a damaged one, loses
+    // nothing.
     boolean destroys =
         overwritesPermanently()
             && history.stream()
@@ -374,7 +393,9 @@ public final class FileRestore {
   }
 
   /// Checks a stored version by reading it, because the catalog doesn't know about damage until a
-  /// scrub finds it.
+  /// scrub finds it. The version counts as intact without being read in two cases: if it needs a
+  /// customer-provided key, or if this is a dry run with a cutoff, which repeats an earlier
+  /// preview.
   private boolean isIntact(StoredVersion version) {
     ObjectRef ref = ObjectRef.of(version);
     if (store.files().isLost(ref)) {
@@ -418,8 +439,9 @@ public final class FileRestore {
     return comparedFields.apply(present).equals(comparedFields.apply(saved));
   }
 
-  /// Writes the versions of one file. A damaged earlier version doesn't prevent the others from
-  /// being restored.
+  /// Writes the versions of one file, oldest first. A damaged earlier version doesn't prevent the
+  /// others from being restored. The last version is committed on another thread, which then runs
+  /// `done`, so that the next file can be read in the meantime.
   private void write(
       List<StoredVersion> versions,
       KeyScope destination,

@@ -20,10 +20,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// When job results are restored from a backup, restores the expired records of the jobs that
-/// produced them, and of the jobs that those depend on. Only these records identify a result's
-/// inputs, which is needed to erase the result along with an input. Each instance is used once, by
-/// one thread.
+/// Restores the records of the jobs that produced restored files, if those records have expired
+/// from the catalog. It also restores the records of the jobs that those jobs depend on.
+///
+/// Only a job's records identify the inputs of its result. Without them, erasing an input couldn't
+/// erase the result too. Each instance is used once, by one thread.
 final class JobRestore {
   private final Catalog catalog;
   private final SnapshotFiles files;
@@ -38,9 +39,13 @@ final class JobRestore {
     version.stored().producer().ifPresent(pendingJobs::add);
   }
 
-  /// Restores the job records. Call it after the file versions are committed, because those keep
-  /// the records from expiring again. It scans the snapshot's job records once for each link in the
-  /// longest chain of dependent jobs.
+  /// Restores the job records. Call this after the file versions are committed, because the
+  /// versions keep the records from expiring again. Records can be restored only if the stored data
+  /// has the format of release 0.5 or later.
+  ///
+  /// Each round scans the snapshot's job records once, and may find further jobs that the restored
+  /// ones depend on. The number of scans is therefore the length of the longest chain of dependent
+  /// jobs.
   void run(Consumer<String> notes) {
     Set<JobId> seen = new HashSet<>();
     long lost = 0;
@@ -68,8 +73,9 @@ final class JobRestore {
     }
   }
 
-  /// Returns whether a job's record exists, and queues the jobs that it depends on. An interrupted
-  /// run may have restored a job without those.
+  /// Returns whether a job's record exists, and queues the jobs that it depends on. They must be
+  /// checked even if the job exists, because an interrupted restore may have restored the job but
+  /// not its dependencies.
   private boolean existsAndQueueDependencies(JobId id) {
     Optional<Job> job = new UncheckedVersionLookup(catalog).job(id);
     job.flatMap(Job::reusedFrom).ifPresent(pendingJobs::add);

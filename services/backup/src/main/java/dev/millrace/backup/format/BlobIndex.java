@@ -15,14 +15,17 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Maps each blob (an encrypted chunk or catalog row) in a backup to its locations in pack files.
-/// The index is rebuilt from the backup target for each task, which detects missing packs and finds
-/// the packs of an interrupted run.
+/// Maps each blob (an encrypted chunk or catalog row) in a backup to its locations in *packs*, the
+/// files that hold many blobs each. The index is rebuilt from the backup target for each task.
+/// Rebuilding detects missing packs, and finds the packs of an interrupted run.
 ///
-/// Each stored copy of a blob is called a *place*. A blob has several after an interrupted prune,
-/// or if it was copied again. The places are kept in an `IdTable` in a scratch file, where each is
-/// identified by a *slot* number. The heap holds only three bits for each. Several threads may read
-/// and verify concurrently, but everything else must be done by one thread.
+/// Each stored copy of a blob is called a *place*. A blob has several places after an interrupted
+/// prune, or if it was copied again. The places are kept off the heap in an `IdTable`, where each
+/// is identified by a *slot* number. The heap holds only three bits for each place. Packs have slot
+/// numbers of their own, from the `PackList`.
+///
+/// Several threads may read and verify concurrently, but everything else must be done by one
+/// thread.
 public final class BlobIndex implements AutoCloseable {
 
   // The fields of a place.
@@ -200,7 +203,8 @@ public final class BlobIndex implements AutoCloseable {
 
   /// Marks a blob as needed, if it exists. Returns false if it was already marked.
   ///
-  /// @param catalog whether the blob is a catalog row or a page, as opposed to a chunk
+  /// @param catalog whether the blob is a catalog row or a page (a list of blob ids), as opposed to
+  ///   a chunk
   public boolean markNeeded(Id128 blob, boolean catalog) {
     int slot = places.find(blob);
     if (slot == IdTable.ABSENT) {
@@ -235,9 +239,11 @@ public final class BlobIndex implements AutoCloseable {
     return others;
   }
 
-  /// Returns the needed blobs for which a pack must be kept. A blob that is stored in several packs
-  /// counts for only one of them: the best-ranked pack in which it hasn't failed to read. If all
-  /// its copies have failed, it counts for every pack.
+  /// Returns the needed blobs for which a pack must be kept.
+  ///
+  /// If a blob is stored in several packs, only one of them has to keep it: the best-ranked pack
+  /// from which reading the blob hasn't failed. If reading has failed from all of them, they all
+  /// keep it.
   public synchronized Selection neededBlobsIn(Pack pack) {
     int packSlot = packs.slot(pack.id());
     return new Selection(
@@ -263,8 +269,8 @@ public final class BlobIndex implements AutoCloseable {
     return best == IdTable.ABSENT || best == packSlot;
   }
 
-  /// Ranks the packs that could keep a blob, preferring one with a second copy. The order must not
-  /// change while packs are being deleted.
+  /// Ranks the packs that could keep a blob. A lower rank is better, and a pack that has a second
+  /// copy comes first. The order must not change while packs are being deleted.
   private long rank(int packSlot) {
     return packSlot + (packs.isStoredTwice(packs.id(packSlot)) ? 0 : 1L << Integer.SIZE);
   }

@@ -14,8 +14,9 @@ import java.util.Optional;
 /// The list of *erasures* (files permanently removed with `millrace erase`) that is stored at a
 /// backup target, so that restoring an older snapshot doesn't bring those files back.
 ///
-/// An erasure applies to every snapshot, except those created later by a store that didn't know
-/// about it. For such a snapshot, the erasure is called *foreign*.
+/// An erasure normally applies to every snapshot. The exception is a snapshot that was created
+/// after the erasure, by a store that didn't know about it. Such a snapshot lists the erasure as
+/// *foreign*, and is restored without applying it.
 public final class ErasureLog {
 
   public static final String FILE = "millrace-erased";
@@ -59,9 +60,11 @@ public final class ErasureLog {
   }
 
   /// Returns the erasures that restores must apply, or empty if the log is missing or unreadable.
-  /// In an S3 bucket with object lock, they come from the oldest version of the log that is still
-  /// locked. A store can't remove that version, so it can't use new erasures to make the snapshots'
-  /// files unrestorable before their locks expire.
+  ///
+  /// In an S3 bucket with object lock, the erasures come from the oldest version of the log that is
+  /// still locked. Otherwise a store could get around the lock, by adding erasures that make the
+  /// files in locked snapshots impossible to restore. The store can't remove that version of the
+  /// log, so new erasures take effect only as the locks expire.
   static Optional<ErasedList> effectiveErasures(Repository repository) {
     return repository
         .target()

@@ -11,6 +11,9 @@ import java.util.Optional;
 
 /// A reusable buffer for reading and decrypting one copy of a [Pack] (a backup file of many
 /// encrypted blobs), or a range of it. Not thread-safe.
+///
+/// All reads go through `Repository.tryRead`. It returns the number of bytes read, a negative
+/// number if the file doesn't exist, or empty if the disk reports a read error.
 final class PackFile {
 
   /// The unit in which a disk loses data.
@@ -43,9 +46,10 @@ final class PackFile {
     return repository.tryRead(file, offset, encrypted, length).orElse(-1) == length;
   }
 
-  /// Reads a whole file, and corrects it using its parity. Missing parts are filled with zeros.
+  /// Reads a whole file, and corrects it using its parity. Parts that are missing or unreadable are
+  /// filled with zeros before the correction.
   ///
-  /// @return empty if the file doesn't exist
+  /// @return the state of the file, or empty if it doesn't exist
   Optional<Integrity> load(String file, int fileBytes) {
     encrypted = atLeast(encrypted, fileBytes);
     start = 0;

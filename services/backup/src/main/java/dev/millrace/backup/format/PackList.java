@@ -14,13 +14,17 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /// The [Pack]s (data files) and index files that exist at a backup target, according to its
-/// directory listings. A pack may have a second copy. Several threads may read this list.
+/// directory listings. A pack holds *blobs* (chunks of file contents, or catalog data) and may have
+/// a second copy. An index file collects the tables of contents of several packs. Several threads
+/// may read this list.
+///
+/// A pack's *slot* is its position in the `IdTable` that holds this list.
 public final class PackList implements AutoCloseable {
 
   private static final Pattern INDEX_FILE = Pattern.compile(IndexWriter.FOLDER + "/[0-9a-f]{32}");
 
   // The fields stored for each pack in the table. The first two hold the size of each copy plus
-  // one, so that 0 means that the copy doesn't exist.
+  // one, so a value of 0 means that the copy doesn't exist.
   private static final int FIRST_COPY_FIELD = 0;
   private static final int SECOND_COPY_FIELD = 1;
 
@@ -28,7 +32,10 @@ public final class PackList implements AutoCloseable {
   private static final int EXPECTED_SIZE_FIELD = 2;
 
   private final Repository repository;
+
+  /// A callback that is run regularly during long operations.
   private final Runnable heartbeat;
+
   private final Map<String, Long> indexFiles = new TreeMap<>();
   private final IdTable packs;
   private final BitSet deleted = new BitSet();

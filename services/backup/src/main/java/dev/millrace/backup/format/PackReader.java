@@ -62,6 +62,10 @@ public final class PackReader {
   /// Reads blobs from the whole pack file, using parity and the second copy to recover from damage.
   /// Returns the blobs that still couldn't be read.
   ///
+  /// Each damaged copy is recorded in the repository: as CORRECTED if all blobs were read in the
+  /// end, and otherwise with the worst state that was found. A missing second copy counts as damage
+  /// only if `checkBothCopies` is set, because not every pack has one.
+  ///
   /// @param checkBothCopies whether to read the second copy even if the first is complete
   private List<Pack.Blob> readWhole(
       String name, int fileBytes, List<Pack.Blob> blobs, boolean checkBothCopies, Sink sink) {

@@ -21,8 +21,8 @@ public final class PageReader {
 
   /// The rows of a page, in order.
   ///
-  /// @param gaps the indices in `rows` before which rows are missing. A gap at the end has the last
-  ///   index plus one
+  /// @param gaps the indices in `rows` before which rows are missing. If rows are missing at the
+  ///   end, it contains `rows.size()`
   public record Rows(List<CatalogRow> rows, Set<Integer> gaps) {
     public boolean complete() {
       return gaps.isEmpty();

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /// Splits a backup snapshot's list of blob ids into *pages*, which are themselves stored as blobs.
-/// Page boundaries depend only on the id at the boundary, so a change in one part of a list leaves
-/// the other pages unchanged, and later snapshots can share them. Not thread-safe.
+/// A page ends after any id that is divisible by 1,024, or when it is full. Because the boundaries
+/// depend on the ids and not on their positions, a change in one part of a list leaves the other
+/// pages unchanged, and later snapshots can share them. Not thread-safe.
 public final class PageWriter {
 
   private static final int AVERAGE_IDS_PER_PAGE = 1024;

@@ -23,10 +23,12 @@ import java.util.stream.Stream;
 /// A backup target (a folder or bucket) together with its recovery key. Thread-safe. See decision
 /// 87.
 ///
-/// The backed-up data is stored in [Pack] files. This class reads and writes all other files, which
-/// are called *documents*: snapshots, index files, and the [TargetMarker] that names the target's
-/// owner. Every document except the index files has a second copy. It also remembers any damage
-/// that readers find.
+/// The backed-up data is stored as *blobs* in [Pack] files. This class reads and writes all other
+/// files, which are called *documents*: snapshots, index files, and the [TargetMarker] that names
+/// the target's owner. Every document except the index files has a second copy, and every file ends
+/// with `Parity` data that can correct some damage.
+///
+/// The repository also remembers any damage that readers find.
 public final class Repository {
 
   /// The maximum size of a backup file. A larger file counts as damaged and isn't read.
@@ -39,7 +41,9 @@ public final class Repository {
   /// The size of the first read for a document of unknown size.
   private static final int INITIAL_READ_BYTES = 64 << 10;
 
-  /// One copy of a document.
+  /// One copy of a document, as it was read. `MISSING` stands for a file that doesn't exist,
+  /// `GARBLED` for one that can't be corrected or decrypted, and `UNREADABLE` for one that the
+  /// target fails to read.
   ///
   /// @param plain the decrypted content, or empty if the copy is incomplete
   /// @param current whether it is encrypted with the newest key
@@ -68,7 +72,8 @@ public final class Repository {
 
   /// Opens the repository for reading. A missing marker is tolerated if there are snapshots.
   ///
-  /// @throws MillraceException NO_SUCH_FILE, KEY_WRONG, HOME_VERSION
+  /// @throws MillraceException NO_SUCH_FILE if the target has no backup, KEY_WRONG if the recovery
+  ///   key doesn't fit, or HOME_VERSION if a newer release wrote the backup
   public Repository open() {
     Optional<TargetMarker> marker = marker();
     if (marker.isEmpty() && !exists()) {
@@ -149,9 +154,12 @@ public final class Repository {
             + ": to use it for this store, run 'millrace backup init' with --recovery-key-stdin");
   }
 
-  /// Starts the change to the newest key by saving the earlier keys in the marker, so that the
-  /// newest key alone is enough to decrypt all files in the meantime. Returns the marker that is
-  /// now in effect.
+  /// Starts a change of the recovery key. The marker is rewritten under the newest key, with the
+  /// earlier keys inside it. The newest key alone is then enough to decrypt every file, including
+  /// those that haven't been re-encrypted yet.
+  ///
+  /// Does nothing if there are no earlier keys, or if the marker already uses the newest key.
+  /// Returns the marker that is now in effect.
   public TargetMarker beginKeyChange(TargetMarker marker) {
     if (earlierKeys.isEmpty()) {
       return marker;
@@ -349,7 +357,8 @@ public final class Repository {
   }
 
   /// Returns a pack or index file that the target failed to read, if any. As long as there is one,
-  /// a blob that wasn't found may still be intact.
+  /// a blob that wasn't found may still be intact. Index files are recognized as the only documents
+  /// that aren't stored twice.
   public Optional<String> firstUnreadable() {
     return damage().keySet().stream()
         .filter(file -> Pack.idOf(firstCopyName(file)).isPresent() || !isStoredTwice(file))

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Everything needed to open a backup target: its address, credentials and recovery keys. See
-/// decision 145.
+/// Everything needed to open a backup target: its address, credentials and recovery keys. The
+/// catalog stores these secrets in encrypted form, as a `SealedTarget`. See decision 145.
 ///
 /// @param variables the AWS tools' environment variables, for an S3 target
 /// @param earlierKeys the text forms of the keys that `key` has replaced
@@ -41,8 +41,9 @@ public record TargetSecrets(
         Stream.concat(earlierKeys.stream(), Stream.of(key.text())).toList());
   }
 
-  /// Returns these secrets combined with all the keys that a store knows for the target. If the
-  /// store doesn't know this key, it is treated as the newest.
+  /// Returns these secrets with the recovery keys replaced by those in `stored`, which the store
+  /// has saved for the same target. If `stored` doesn't include this object's `key`, that key is
+  /// added as the newest.
   public TargetSecrets withKeysOf(TargetSecrets stored) {
     var all = new TargetSecrets(address, variables, stored.key, stored.earlierKeys);
     return stored.key.text().equals(key.text()) || stored.earlierKeys.contains(key.text())

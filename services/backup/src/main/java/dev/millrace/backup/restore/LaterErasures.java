@@ -23,14 +23,18 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Determines which file versions in a backup snapshot have been erased (permanently removed) since
-/// it was taken. An erasure also covers results derived from the erased file that had already
-/// expired, and only the snapshot's own catalog can trace those. The erasures are therefore
-/// replayed in a temporary catalog, as a restore would do.
+/// it was taken.
+///
+/// Erasing a file also erases the results derived from it. Some of those results may have expired
+/// from the store before the erasure, but still be in the snapshot, and only the snapshot's own
+/// catalog can trace them. The erasures are therefore replayed in a temporary copy of that catalog,
+/// as a restore would do.
 final class LaterErasures {
 
   private LaterErasures() {}
 
-  /// Calls `work` with a predicate that is true for erased versions.
+  /// Calls `work` with a predicate that is true for erased versions. The replay is skipped if there
+  /// are no erasures, or if the snapshot already records all of them and none was unfinished.
   static void withErasedPredicate(
       Snapshot snapshot,
       BlobIndex index,

@@ -72,7 +72,8 @@ final class RestoredState {
   }
 
   /// Gives up ownership of the backup targets, because the original store may still write to them.
-  /// They stay registered, because they contain this store's data.
+  /// They stay registered, because they contain this store's data. A target's `sealed` value is its
+  /// encrypted secrets.
   private void disownTargets(BackupRecords.Restored restored, MasterKeys keys) {
     TargetSecrets source = TargetSecrets.decrypt(restored.source(), keys);
     for (BackupRecords.StoredTarget target : new BackupRecords(catalog).targets()) {

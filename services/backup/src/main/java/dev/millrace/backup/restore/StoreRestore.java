@@ -72,12 +72,19 @@ public final class StoreRestore {
     this.progress = progress;
   }
 
+  /// Creates the store, and reports what was restored.
+  ///
+  /// With local disks, every volume is assigned to this node and filled from the backup
+  /// immediately. For a cluster, there are no disks yet. Each volume that is in use is then marked
+  /// as LOST, and the `Restored` record notes that the volumes must still be filled, starting with
+  /// volume 1.
   public BackupReport restoreInto(Destination destination) {
     CatalogConfig config = destination.catalog();
     MasterKeys keys =
         MasterKeys.receive(
             destination.keyFile(), snapshot.keys().exportInUse(), new SecureRandom());
-    // A cluster's token is derived from its newest key, and the old token may have been revoked.
+    // Add a new master key, because a cluster's join token is derived from its newest key, and the
+    // old token may have been revoked.
     keys.addKey();
     try (BlobIndex index = BlobIndex.load(repository, config.folder(), progress::check);
         var catalog = new CatalogImport(config)) {

@@ -110,6 +110,10 @@ final class ChunkCopy {
 
   /// Decides whether a failed read means that the chunk is lost. Returns false to try again, and
   /// throws if the backup must stop.
+  ///
+  /// The backup must stop if the catalog no longer lists the chunk, which means that it was freed
+  /// after the snapshot was taken. To find out, this method lists the volume's chunks, starting
+  /// after the preceding chunk id.
   private boolean isLost(ChunkId chunk, MillraceException failure, int attempt) {
     var previousChunk =
         Optional.of(new ChunkId(chunk.volumeNumber(), chunk.local() - 1))

@@ -27,8 +27,9 @@ record PackPlan(Set<Id128> delete, Set<Id128> repack, long freedBytes) {
   /// @param copies how many times the pack is stored: 1 or 2
   /// @param unneededBytes the size of the blobs that no remaining snapshot needs from this pack
   /// @param damaged whether some of its blobs can't be read
-  /// @param pinned whether it has a needed blob that couldn't be read, either here or from the
-  ///   other pack that would keep that blob
+  /// @param pinned whether the pack must be kept because a needed blob isn't known to be safe.
+  ///   Either the blob couldn't be read, or it is also stored in another pack that hasn't been
+  ///   verified
   record Use(
       Id128 pack,
       int copies,

@@ -19,25 +19,31 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// Deletes old snapshots from a backup target, and then the blobs (chunks and catalog rows) that no
-/// remaining snapshot needs. It makes a plan first, and refuses to continue if the information for
-/// that plan is incomplete.
+/// Deletes old snapshots from a backup target, and then the *blobs* (chunks and catalog rows) that
+/// no remaining snapshot needs. Blobs are stored in *pack* files, and each pack has a table of
+/// contents.
+///
+/// A prune makes a plan first, and deletes nothing if it can't tell which blobs are needed. That is
+/// the case if an expected snapshot is missing, if a snapshot's file can't be read, or if a kept
+/// snapshot isn't `traced()`, which means that its lists of blobs couldn't all be read.
 public final class Pruning {
 
-  /// The number of snapshots that are deleted at a time. Each batch is first recorded as being
-  /// deleted ("unsettled").
+  /// The number of snapshots that are deleted at a time. Before a batch is deleted, the store
+  /// records its snapshots as *unsettled*: their writing or deletion has started, so they may or
+  /// may not exist.
   private static final int BATCH = 100;
 
   /// Decides what a prune keeps.
   ///
-  /// @param kept chooses the ids to keep, given all snapshots (oldest first) and the ids of the
-  ///   damaged ones
-  /// @param thorough given the time of the oldest kept snapshot, decides whether to remove all data
-  ///   of the others, however much must be rewritten
+  /// @param kept given all snapshots (oldest first) and the ids of the damaged ones, returns the
+  ///   ids of the snapshots to keep
+  /// @param thorough given the creation time of the oldest kept snapshot, returns whether to remove
+  ///   all data of the deleted snapshots, however many packs must be rewritten
   public record Policy(
       BiFunction<List<SnapshotSummary>, Set<String>, Set<String>> kept, LongPredicate thorough) {
 
-    /// Returns a policy that also keeps these snapshots, without letting them displace any other.
+    /// Returns a policy that also keeps the given snapshots. They are hidden from the original
+    /// policy, so they don't count towards the number of snapshots that it keeps.
     public Policy alsoKeeping(List<String> ids) {
       return new Policy(
           (all, damaged) -> {
@@ -52,7 +58,8 @@ public final class Pruning {
 
   /// The result of a prune or of its dry run.
   ///
-  /// @param cleanMillis if present, the target holds no data that was deleted before this time
+  /// @param cleanMillis if present, any data that was deleted from the store before this time is
+  ///   gone from the target too
   public record Outcome(
       List<SnapshotSummary> kept,
       List<SnapshotSummary> removed,
@@ -152,7 +159,8 @@ public final class Pruning {
     newIndex.flush();
     for (String file : index.packs().indexFiles()) {
       progress.requireSoleWriter();
-      // An unreadable index file may hold the only copy of a pack's table of contents.
+      // An unreadable index file may hold the only copy of a pack's table of contents, so keep it
+      // unless the tables of all packs are known.
       if (hasAllTables || repository.integrity(file).contentAvailable()) {
         repository.delete(file);
       }
@@ -168,11 +176,12 @@ public final class Pruning {
     throw new MillraceException(ErrorCode.CORRUPT_DATA, finding + ". Nothing was pruned");
   }
 
-  /// Deletes a snapshot that is damaged or held. Its blobs remain until the next prune. Another
-  /// snapshot must be undamaged, so that a faulty network share can never cause the target to be
-  /// emptied.
+  /// Deletes one snapshot that is damaged or held. Its blobs remain until the next prune. The
+  /// deletion is refused unless another snapshot is undamaged, so that a faulty network share can
+  /// never cause the target to be emptied.
   ///
-  /// @param held whether the snapshot may come from another store's history, and so is never pruned
+  /// @param held true if prunes always keep this snapshot, because it may come from another store's
+  ///   history
   /// @param force whether to treat unreadable parts as lost
   public void forget(String id, boolean held, boolean force) {
     repository.snapshots().requireListed(id);

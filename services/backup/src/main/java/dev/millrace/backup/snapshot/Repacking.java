@@ -14,12 +14,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Deletes a backup's pack files, after copying any blobs that are still needed into new packs. No
-/// other code deletes packs. A blob is needed if it belongs to a snapshot that was passed to
-/// `TargetInspection.markNeeded`.
+/// Deletes a backup's pack files, after copying any blobs (chunks and catalog rows) that are still
+/// needed into new packs. No other code deletes packs. A blob is needed if it belongs to a snapshot
+/// that was passed to `TargetInspection.markNeeded`.
 ///
 /// A pack is deleted only when every needed blob in it has been read from another pack, or is
-/// durable in a new one. Deletion comes before writing, so this works on a full target.
+/// durable in a new one. Packs with no needed blobs are deleted before anything is written, so this
+/// works on a full target.
 final class Repacking {
 
   /// The most extra space that repacking takes at a time.
@@ -52,8 +53,8 @@ final class Repacking {
   PackPlan plan(Predicate<Id128> chosen, boolean thorough) {
     Predicate<Id128> which =
         chosen.and(Predicate.not(Set.copyOf(index.packs().packsWithoutTable())::contains));
-    // One copy of a blob may be dropped in favour of another only after that other copy has been
-    // read.
+    // A blob may be stored in several packs. One copy may be dropped only after the copy that stays
+    // has been read, so verify the packs that share blobs with the chosen ones.
     Set<Id128> sharing = new HashSet<>();
     index
         .packs()
@@ -102,6 +103,8 @@ final class Repacking {
     deleteMoved();
   }
 
+  /// Copies a pack's needed blobs into new packs, and queues the pack for deletion. Returns false,
+  /// and keeps the pack, if any of those blobs can't be read.
   private boolean move(Pack pack) {
     PackReader.Sink sink =
         (id, blob, length) -> (index.isCatalogBlob(id) ? catalog : chunks).add(id, blob, length);

@@ -58,7 +58,8 @@ public final class SnapshotWriter {
       Clock clock,
       Map<String, String> settings) {}
 
-  /// A query for this task's record, whose revision shows how recent a copy of the catalog is.
+  /// A query for the record of the running backup task. Its revision is compared between the live
+  /// catalog and the checkpoint, to detect a checkpoint that is out of date.
   private static final CatalogQuery.GetRecord TASK =
       new CatalogQuery.GetRecord(BackupRecords.RUNNING.name(), BackupRecords.SINGLETON_KEY);
 
@@ -82,6 +83,11 @@ public final class SnapshotWriter {
 
   /// Backs up the store's current state. The caller must have taken the [GarbageHold], which keeps
   /// deleted chunks from being freed in the meantime.
+  ///
+  /// The store's erasures (files removed with `millrace erase`) are first added to the target's
+  /// `ErasureLog`. The snapshot records the *foreign* erasures, which are those that only the
+  /// target knows about. Before its file is written, the snapshot is recorded as *unsettled*, which
+  /// means that it may or may not exist.
   public Snapshot write(KnownSnapshots knownSnapshots) {
     repository.target().discardPartial();
     Path checkpoint = scratch.resolve("checkpoint");
@@ -187,8 +193,9 @@ public final class SnapshotWriter {
     }
   }
 
-  /// Exports the master keys, and fails if the newest is missing. A cluster records a key before
-  /// any node uses it, and this master may receive it later than others.
+  /// Exports the master keys, and fails if this master doesn't have the newest one. A cluster
+  /// records a new key in its registry before any node uses it, and this master may receive the key
+  /// later than other nodes. A registry revision of 0 means that no registry is stored.
   private String masterKeys() {
     StoredRegistry registry = store.catalog().query(new CatalogQuery.GetRegistry());
     if (registry.revision() > 0

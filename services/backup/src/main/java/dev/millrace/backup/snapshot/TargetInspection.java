@@ -107,9 +107,12 @@ final class TargetInspection implements AutoCloseable {
     return verified.containsAll(packs);
   }
 
-  /// Fails if a task is about to modify a target that has newly unreadable files. A file that an
-  /// earlier task couldn't read either doesn't cause a failure, or one bad sector would stop all
-  /// backups. Such a file may still be intact, so it is never a reason to delete anything.
+  /// Fails if the target has files that are newly unreadable, or if the damage note itself can't be
+  /// read. A task calls this before it modifies the target.
+  ///
+  /// A file that an earlier task couldn't read either doesn't cause a failure, because one bad
+  /// sector would then stop all backups. An unreadable file may still be intact, so it is never a
+  /// reason to delete anything.
   ///
   /// @param dryRun whether to fail without updating the damage note
   void requireReadable(boolean dryRun) {
@@ -153,7 +156,8 @@ final class TargetInspection implements AutoCloseable {
         .toList();
   }
 
-  /// Determines what these snapshots are missing, and marks their blobs, and no others, as needed.
+  /// Marks the blobs of these snapshots as needed, and clears the marks of all other blobs. Returns
+  /// each snapshot's state, including how many of its parts are missing, in the order of `ids`.
   List<SnapshotState> markNeeded(List<String> ids) {
     index.clearMarks();
     lostBlobs.clear();

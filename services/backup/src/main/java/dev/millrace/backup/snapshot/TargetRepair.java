@@ -20,6 +20,11 @@ import java.util.stream.Stream;
 /// The last phase of a backup run. It checks each snapshot against the backup target's contents,
 /// rewrites damaged files from their parity data or second copy, and adds missing second copies. If
 /// the recovery key has been replaced, it re-encrypts all files with the new key.
+///
+/// The data is stored as *blobs* (chunks and catalog rows) in *pack* files, and index files hold
+/// the packs' tables of contents. A *document* is a metadata file, such as a snapshot's file. A
+/// damaged file is `CORRECTED` if it can be fully recovered, `LOST` if it can't, and `UNREADABLE`
+/// if a read error leaves its state unknown.
 public final class TargetRepair {
 
   /// The result of the repair.
@@ -41,6 +46,9 @@ public final class TargetRepair {
     this.newIndex = new IndexWriter(repository);
   }
 
+  /// Repairs the target. Lost packs are deleted only if it is known which blobs every snapshot
+  /// needs: no snapshot is missing, and the lists of blobs of all snapshots could be read. Replaced
+  /// recovery keys are removed from the target's marker file once no damage is left.
   public Outcome run(TargetMarker marker, Path scratch) {
     List<String> ids = repository.snapshots().ids();
     try (TargetInspection inspection =
@@ -127,8 +135,8 @@ public final class TargetRepair {
     return repacking.deletePacksWithoutTable(states, lost::contains);
   }
 
-  /// Repairs the index files. A lost one can be deleted, because its packs have been added to a new
-  /// index file.
+  /// Repairs the index files. A lost index file is deleted if the tables of contents of all packs
+  /// are known, because its packs have then been added to a new index file.
   private void repairIndex(BlobIndex index, boolean keyWasReplaced, boolean hasAllTables) {
     for (String file : index.packs().indexFiles()) {
       Integrity found = repository.integrity(file);
@@ -141,8 +149,9 @@ public final class TargetRepair {
     }
   }
 
-  /// Returns the failures to report. A loss that an earlier task reported doesn't fail every later
-  /// run. An unreadable file does, as long as a snapshot may need it.
+  /// Returns the failures to report. A loss that an earlier task already reported is left out, so
+  /// that it doesn't fail every later run. An unreadable file is reported on every run while any
+  /// snapshot is damaged, because that snapshot may need it.
   private List<String> failures(TargetInspection inspection, List<SnapshotState> states) {
     boolean damaged = states.stream().anyMatch(SnapshotState::damaged);
     Set<String> fresh = Set.copyOf(inspection.newDamage());

@@ -50,8 +50,9 @@ public final class Verification {
   }
 
   /// Records the damage that a reader has encountered, and its effect on each snapshot. Returns the
-  /// first problem, unless an earlier task had already recorded them all. It never fails, so that
-  /// it can't hide the reader's own outcome.
+  /// first problem, or empty if an earlier task had already recorded all of the damage. A failure
+  /// is returned as a message instead of being thrown, so that it can't hide the reader's own
+  /// outcome.
   public Optional<String> recordDamageAfterReading(Path scratch) {
     if (!repository.hasSeenDamage()) {
       return Optional.empty();
@@ -67,8 +68,8 @@ public final class Verification {
   }
 
   /// Reads all data if the newest snapshot is known to have lost parts. A restore or a partial
-  /// verification finds only some of the damage, and the next snapshot would otherwise rely on the
-  /// damaged data that it missed.
+  /// verification finds only some of the damage. Without a full read, the next snapshot could rely
+  /// on damaged data that hasn't been found yet.
   public void verifyAllIfNewestDamaged(Path scratch) {
     Set<String> damaged = DamageNote.find(repository).orElse(DamageNote.EMPTY).snapshots().keySet();
     if (!damaged.isEmpty()

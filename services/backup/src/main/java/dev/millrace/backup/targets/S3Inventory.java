@@ -21,10 +21,13 @@ import java.util.function.Predicate;
 /// A file in an S3 backup target that lists the object versions that were current after a backup
 /// run. It is used to reconstruct the target's state at an earlier time (`--as-of`). Thread-safe.
 ///
-/// That is normally done from timestamps, but some servers update a version's `LastModified` when
-/// its object lock is extended. Only targets on such servers have inventories. An inventory's lock
-/// is never extended, so its own timestamp is reliable. A timestamp supplied by the writer wouldn't
-/// do, because an attacker with the key could forge it.
+/// The earlier state is normally reconstructed from the versions' timestamps. However, some servers
+/// update a version's `LastModified` when its object lock is extended. Only targets on such servers
+/// have inventories.
+///
+/// An inventory's own lock is never extended, so the server's timestamp for it is reliable. A
+/// timestamp supplied by the writer couldn't be trusted, because an attacker with the access key
+/// could forge it.
 record S3Inventory(S3Folder folder) {
   private static final String FILE = "millrace-inventory";
   private static final int ENTRY_BYTES = 16;
@@ -51,8 +54,8 @@ record S3Inventory(S3Folder folder) {
         Request.put(folder.path(FILE), Map.of(), Bytes.copyOf(bytes.toByteArray())));
   }
 
-  /// Returns a predicate that selects the state at a given time: the newest matching version of
-  /// each file.
+  /// Returns a predicate that describes the target's state at the given time. For each file, the
+  /// newest version that matches the predicate is the one that was current then.
   Predicate<ListedVersion> asOf(long millis) {
     Predicate<ListedVersion> byTime = it -> it.modifiedMillis() <= millis;
     List<ListedVersion> all =
@@ -65,9 +68,9 @@ record S3Inventory(S3Folder folder) {
     Set<Bytes> entries =
         folder.send(() -> folder.client().send(request, it -> read(it, last.get().sizeBytes())));
     Predicate<ListedVersion> listed = it -> entries.contains(entry(it));
-    // If a later backup ran, it changed the timestamps of the files that a prune wrote, but not of
-    // those that the prune deleted. Timestamps would then give an inconsistent state, so use only
-    // the inventory.
+    // If a newer inventory exists, a later backup has extended the locks. That changed the
+    // timestamps of the files that a prune had written, but not of the files that it had deleted.
+    // Timestamps would then give an inconsistent state, so use only the inventory.
     return last.get().equals(all.getFirst()) ? byTime.or(listed) : listed;
   }
 

@@ -26,10 +26,12 @@ import java.util.stream.Gatherers;
 /// Manages the S3 object locks that protect a backup target from deletion. Their mode and period
 /// come from the bucket's default retention. Thread-safe.
 ///
-/// The server locks a file when it is written, but later snapshots need that file too. Each backup
-/// run therefore extends every lock to at least one period from now. That takes one request per
-/// file, so the expiry time is rounded up to a quarter of the period. As long as it stays the same,
-/// only new files need a request.
+/// The server locks a file for one period when it is written, but later snapshots need that file
+/// too. Each backup run therefore extends every lock to at least one period from now.
+///
+/// Extending a lock takes one request per file. To save requests, the expiry time is rounded up to
+/// a multiple of a quarter of the period. With a period of 28 days, for example, the expiry time
+/// changes only every 7 days. Runs in between extend only the locks of new files.
 record S3Locks(S3Folder folder, Clock clock) {
 
   /// The name of a file that records the lock expiry time from the last renewal. All backup files
@@ -82,7 +84,9 @@ record S3Locks(S3Folder folder, Clock clock) {
                     .map(LockXml::defaultRetention)));
   }
 
-  /// Implements [BackupTarget#renewLocks].
+  /// Implements [BackupTarget#renewLocks]. Some servers change a file's timestamp when its lock is
+  /// extended. Once that has been observed, every run also writes an `S3Inventory`, so that earlier
+  /// states of the target can still be reconstructed.
   Optional<String> renew(Runnable check) {
     Setting setting = setting();
     var inventory = new S3Inventory(folder);
@@ -167,7 +171,8 @@ record S3Locks(S3Folder folder, Clock clock) {
   }
 
   /// Extends a file's lock, and returns the lock now in effect. The server refuses to shorten a
-  /// lock or weaken its mode.
+  /// lock or weaken its mode. After a refusal, an existing lock that lasts long enough is accepted,
+  /// and a lock in another mode is extended in that mode.
   private Retention extend(ListedVersion file, Retention wanted) {
     var xml =
         new XmlWriter("Retention")

@@ -59,6 +59,9 @@ final class S3Target implements BackupTarget {
   /// The files whose reads have kept failing for minutes. Further reads of them fail immediately.
   private final Map<String, MillraceException> unreadable = new ConcurrentHashMap<>();
 
+  /// Creates a target without contacting the server.
+  ///
+  /// @param variables the AWS tools' environment variables, and optionally the earlier time to show
   /// @param pause waits before a request is repeated
   S3Target(String url, Map<String, String> variables, Clock clock, Consumer<Duration> pause) {
     this.address = S3Address.parse(url);
@@ -85,8 +88,8 @@ final class S3Target implements BackupTarget {
     this.asOfMillis = asOf.isEmpty() ? CURRENT_STATE : Long.parseLong(asOf);
   }
 
-  /// Creates a view that shows exactly this version of its file, and the other files as of that
-  /// version's time.
+  /// Creates a read-only view of an earlier state. The file to which `version` belongs appears in
+  /// exactly that version. All other files appear as they were when that version was written.
   private S3Target(S3Target present, ListedVersion version) {
     this.address = present.address;
     this.folder = present.folder;
@@ -165,9 +168,9 @@ final class S3Target implements BackupTarget {
       if (e.code() != ErrorCode.IO_ERROR) {
         throw e;
       }
-      // After an `IO_ERROR`, callers read the marker file to find out whether the whole target is
-      // failing, and otherwise carry on. A failure to read the marker is therefore reported as
-      // `UNAVAILABLE`.
+      // After an `IO_ERROR`, callers read the target's marker file to find out whether the whole
+      // target is failing. If it isn't, they carry on without the unreadable file. A failure to
+      // read the marker is therefore reported as `UNAVAILABLE`.
       if (file.equals(MARKER)) {
         throw new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e);
       }
@@ -237,10 +240,12 @@ final class S3Target implements BackupTarget {
     }
   }
 
-  /// Rejects a bucket that belongs to this store itself, and returns any warning about its object
-  /// lock settings. Such a bucket is detected by writing a probe file and looking for it in the
-  /// catalog. Host names and ports prove nothing behind a proxy, and another server may have the
-  /// same keys.
+  /// Rejects a bucket that is served by the store being backed up, and returns any warning about
+  /// the bucket's object lock settings.
+  ///
+  /// To detect such a bucket, this writes a probe file and looks for it in the store's catalog.
+  /// Comparing host names and ports wouldn't work behind a proxy, and comparing access keys
+  /// wouldn't work because another server may have the same ones.
   @Override
   public List<String> inspect(Catalog store) {
     boolean existedBefore = bucketIn(store).isPresent();
@@ -295,9 +300,10 @@ final class S3Target implements BackupTarget {
         .map(until -> new Earlier(new S3Target(this, locked.getLast().version()), until));
   }
 
-  /// Returns the error for a missing backup. After plain deletes, a versioned bucket still contains
-  /// the backup, so the message suggests an `--as-of` time. That time is the end of the newest
-  /// backup run, because extending the object locks changes timestamps until then.
+  /// Returns the error for a missing backup. If the files were deleted from a versioned bucket,
+  /// their versions remain, so the message suggests a time for `--as-of`. It suggests the end of
+  /// the newest backup run, because that run may have changed timestamps until then by extending
+  /// the object locks.
   @Override
   public MillraceException noBackupError() {
     var newest = new TreeMap<String, Long>();

@@ -88,8 +88,8 @@ public record CopyOriginRecorder(Catalog catalog, ContentStore content, Guard ri
     return new UncheckedVersionLookup(catalog).find(ref);
   }
 
-  /// Checks that one version is a copy of another. A source without an MD5 is compared only at its
-  /// start and end, because a client is waiting.
+  /// Whether `copy` is newer than `source` and has the same content. If the source's ETag is opaque
+  /// (not an MD5), only the start and the end are compared, because a client is waiting.
   private boolean isCopy(StoredVersion copy, StoredVersion source) {
     if (copy.sizeBytes() != source.sizeBytes() || copy.sequence() <= source.sequence()) {
       return false;

@@ -65,10 +65,11 @@ public final class FileCopies {
   }
 
   /// Counts the available copies of a version. Its data may be spread over several volumes (groups
-  /// of chunks stored on the same nodes), so the least protected volume determines the result. For
-  /// an erasure-coded volume, shards are counted instead of copies.
+  /// of chunks stored on the same nodes), so the least protected volume determines the result. If
+  /// that volume is erasure-coded (`striped`), its shards are counted instead of copies.
   ///
-  /// @param volumes the version's volumes; empty if its data is stored in the catalog
+  /// @param volumes the version's volumes. It is empty if the data is stored in the catalog, in
+  ///   which case each master has a copy
   static Copies count(List<Volume> volumes, StoragePolicy policy, ClusterStatus status) {
     List<NodeId> masters =
         status.masters().stream().map(voter -> voter.master().id().node()).toList();

@@ -32,10 +32,12 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Checks a move of files and folders before anything has changed, so that an impossible move is
-/// rejected whole. A move consists of *renames*, each of one file or folder. Call `add` for each
-/// rename; it reads all affected keys once and collects the totals, the *conflicts* (a file already
-/// has the new name) and the *joins* (the version histories of a deleted file and another file
-/// would be merged). Not thread-safe.
+/// rejected as a whole. Not thread-safe.
+///
+/// A move consists of *renames*, each of one file or folder. Call `add` for each rename. It reads
+/// all affected keys once, and collects the totals, the conflicts and the joins. A *conflict* means
+/// that a file already has the new name. A *join* means that the version histories of a deleted
+/// file and another file would be merged.
 final class MovePrecheck {
   private static final int MAX_RENAMES = 1000;
   private static final int MAX_LISTED_CONFLICTS = 100;
@@ -144,8 +146,8 @@ final class MovePrecheck {
         SourceKey.of(versions, rename, Optional.empty())
             .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
             .iterator();
-    // If the move was previewed, a missing source isn't an error: it may have been moved away or
-    // destroyed since the preview.
+    // A cutoff means that the user confirmed a preview. A missing source is then no error, because
+    // it may have been moved away or destroyed since the preview.
     if (!pages.hasNext() && !(requestedByUser && move.cutoff().isPresent())) {
       throw NotFoundErrors.object(source.name(), rename.from().path());
     }
@@ -245,6 +247,8 @@ final class MovePrecheck {
         .toList();
   }
 
+  /// Adds a change in storage use to a bucket's quota, and also to the quota of the bucket's
+  /// creator if that applies.
   private void charge(BucketName bucket, StorageUse change) {
     QuotaScope scope = QuotaScope.of(bucket);
     quotaChanges.merge(scope, change, StorageUse::plus);

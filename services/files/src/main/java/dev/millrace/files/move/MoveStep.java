@@ -32,10 +32,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// One step of a move of files and folders. It moves the next batch of keys in a single commit,
-/// together with the new [MoveState] and the records that depend on those keys, such as links. Each
-/// [MoveParticipant] supplies the changes to its own records. Every file therefore has exactly one
-/// name at all times, and any gateway can take the next step. Not thread-safe.
+/// One step of a move of files and folders. Not thread-safe.
+///
+/// A move is stored as two catalog records. The `MoveOrder` holds the request, which is a list of
+/// renames. The [MoveState] holds the progress: `next` is the index of the rename in progress, and
+/// `after` is that rename's last finished key.
+///
+/// A step moves the next batch of keys in a single commit, together with the new state and the
+/// records that depend on those keys, such as links. Each [MoveParticipant] supplies the changes to
+/// its own records. Every file therefore has exactly one name at all times, and any gateway can
+/// take the next step.
 final class MoveStep {
   /// Limits the size of a batch, because a larger command would delay other writers.
   private static final int MAX_BATCH_KEYS = 500;
@@ -112,8 +118,10 @@ final class MoveStep {
     records.change(MoveState.KIND.replace(row, row.value().stopped(order.renames().size(), why)));
   }
 
-  /// Moves the next batch. If the batch is rejected, it is halved until the responsible key is
-  /// found.
+  /// Moves the next batch. If the catalog rejects the batch, it is halved and retried until the
+  /// responsible key is found. That key is then counted as left behind, with the error as the
+  /// reason. If the error only means that the key changed concurrently, it is retried first, up to
+  /// `MAX_ATTEMPTS`. An exceeded quota or a missing bucket stops the whole move.
   private void advance(Move move) {
     Optional<String> refused =
         row.value().hasStarted()
@@ -152,7 +160,8 @@ final class MoveStep {
   }
 
   /// Whether a key counts in the progress shown to the user: it is a file, and belongs to a rename
-  /// that was requested rather than added automatically.
+  /// that was requested rather than added automatically. The requested renames are the first
+  /// `order.asked()` in the list.
   private boolean countsTowardsProgress(SourceKey key) {
     return key.isFile() && order.renames().indexOf(key.rename()) < order.asked();
   }
@@ -189,7 +198,12 @@ final class MoveStep {
     }
 
     /// Moves the batch's keys, except those that must be skipped, and stores the new state in the
-    /// same commit.
+    /// same commit. The arguments of `MoveState.plus` are the number of files moved, the number
+    /// left behind, and a problem to report.
+    ///
+    /// Until a cluster's upgrade has enabled the `MOVES` format, keys can't be moved together with
+    /// their version histories, so the files are copied instead. Copying always checks the
+    /// destinations first.
     ///
     /// @param mayConflict whether to check the destinations for existing files first. The catalog
     ///   checks them in any case

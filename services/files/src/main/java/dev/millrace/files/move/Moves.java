@@ -151,8 +151,9 @@ public final class Moves {
                     && !version.stored().details().tags().isEmpty());
   }
 
-  /// Checks the permissions for one rename. A retention rule at the destination could expire the
-  /// versions, so moving them requires permission to destroy them.
+  /// Checks the permissions for one rename: read and destroy at the source, and write at the
+  /// destination. Permission to destroy is required because a retention rule at the destination
+  /// could expire the moved versions.
   private static void requireRights(PermissionCheck rights, Caller caller, Renamed rename) {
     rights.require(caller, Right.READ, rename.from().bucket(), rename.from().path());
     rights.requireDestroy(caller, rename.from().bucket(), rename.from().path());
@@ -250,8 +251,8 @@ public final class Moves {
         .count();
   }
 
-  /// Advances any unfinished moves that overlap these renames, because no node may be running to
-  /// finish them. Fails with `BUSY` if one still isn't finished.
+  /// Advances any unfinished moves that overlap these renames, because the node that was working on
+  /// them may have stopped. Fails with `BUSY` if one still isn't finished.
   ///
   /// @return the progress of the caller's own move, if it already covers these renames
   private Optional<Progress> advanceOverlappingMoves(Caller caller, List<Renamed> renames) {

@@ -64,8 +64,9 @@ record SourceKey(Renamed rename, List<Listed> history) {
         .toList();
   }
 
-  /// Returns the new names at which the histories of a deleted file and another file would be
-  /// merged.
+  /// Returns the new names that already have stored versions, although the move would replace no
+  /// current file there. This happens when either the moved key or the key at the new name is a
+  /// deleted file. The move would merge the two version histories.
   static List<KeyScope> mergedHistoryNames(UncheckedVersionLookup versions, List<SourceKey> keys) {
     return keys.stream()
         .gather(Gatherers.mapConcurrent(CONCURRENT_LOOKUPS, key -> key.mergedHistoryName(versions)))
@@ -130,7 +131,7 @@ record SourceKey(Renamed rename, List<Listed> history) {
 
   /// Returns whether the key is a file in an analysis result folder whose report will be skipped
   /// because the destination already has a report. The key must then stay too, or it would become
-  /// part of the other analysis.
+  /// part of the other analysis. A file counts as a report only if a job produced it.
   boolean belongsToSkippedReport(UncheckedVersionLookup versions) {
     String path = from().path();
     String folder = AnalysisResults.folderOf(path);

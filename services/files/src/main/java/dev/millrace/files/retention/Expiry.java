@@ -97,9 +97,9 @@ public final class Expiry {
     return true;
   }
 
-  /// Stores the configured retention period, and on the first call also the rule of the results
-  /// bucket. If the period has changed, all expiry times that depend on downloads change, so the
-  /// affected buckets are scanned again.
+  /// Stores the configured retention period and the keep rule of the results bucket, unless that
+  /// period is already stored. A new period changes every expiry time that depends on downloads, so
+  /// a survey is started for each bucket whose rule counts downloads (`byRequests`).
   private void storeConfiguredPeriod() {
     var period = new Period(periodMillis);
     if (records.get(PERIOD, "").filter(row -> row.value().equals(period)).isPresent()) {
@@ -117,7 +117,8 @@ public final class Expiry {
 
   /// Examines the keys that an index lists, and returns the number of versions destroyed.
   ///
-  /// @param due tests whether a record is due, in which case all earlier records are too
+  /// @param due tests whether an index record is due. The due records must come first in the index,
+  ///   because the scan stops at the first page that has any other
   /// @param name extracts `BUCKET/KEY` from a record's key
   private long examineIndexedKeys(
       KeyExpiry keys, Kind<Mark> kind, Predicate<String> due, UnaryOperator<String> name) {

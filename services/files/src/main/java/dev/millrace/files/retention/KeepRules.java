@@ -131,13 +131,18 @@ public final class KeepRules {
       return new Why(Optional.empty(), 0, "it is kept until it is removed");
     }
     Why why = explain(version);
-    // Check that the version still exists. An expiry task that read an older download count or rule
-    // has either destroyed the version by now, or will fail. The date is therefore reliable if the
-    // version exists after it was computed.
+    // Check that the version still exists. The expiry task may be running with an older download
+    // count or rule than the ones just read. If so, it has either destroyed the version by now, or
+    // its conditional command will fail. The computed date is therefore reliable if the version
+    // still exists at this point.
     var _ = catalog.query(new CatalogQuery.GetVersion(ObjectRef.of(version)));
     return why;
   }
 
+  /// Works out when and why a version expires. The reason is the first of these that applies: a
+  /// lifecycle rule deletes the version; it was kept longer for a link; it is job data; the
+  /// bucket's lifecycle rules give it no date; or the bucket's keep rule decides. An object lock is
+  /// mentioned in addition.
   private Why explain(ObjectVersion version) {
     BucketName bucket = version.bucket();
     ObjectKey key = version.key();
@@ -199,15 +204,19 @@ public final class KeepRules {
         lock);
   }
 
+  /// Whether the next write or delete of the key destroys this version at once. That is the case
+  /// for an S3 *null version* in a bucket that doesn't currently keep old versions.
   private boolean isDestroyedOnOverwrite(ObjectVersion version) {
     return version instanceof StoredVersion stored
         && stored.nullVersion()
         && catalog.query(new CatalogQuery.GetBucket(stored.bucket())).settings().replaces();
   }
 
-  /// Keeps a version until a given time, which is stored in the version's download count record. A
-  /// concurrent expiry that read the old record either fails or has already destroyed the version,
-  /// which the final call to `explainRetention` then reports.
+  /// Keeps a version until a given time, which is stored in the version's download count record.
+  ///
+  /// A concurrent expiry may have read that record before this change. Its command then either
+  /// fails because the record has changed, or has already destroyed the version. In the second
+  /// case, the final call to `explainRetention` reports that the version is gone.
   private Why keep(Caller caller, RetentionOperations.KeepVersion request) {
     BucketName bucket = request.bucket();
     ObjectKey key = request.key();

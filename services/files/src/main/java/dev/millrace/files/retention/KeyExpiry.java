@@ -74,11 +74,12 @@ final class KeyExpiry {
     this.inputsOfJobs = inputsOfJobs;
   }
 
-  /// Destroys a key's expired versions, and adds its next expiry time to the index. After a
-  /// conflict the triggering record is kept, so the next step tries again.
+  /// Destroys a key's expired versions, and adds its next expiry time to the index of due keys. If
+  /// a concurrent change makes this fail, the index record that listed the key is kept, so the next
+  /// run tries again.
   ///
   /// @param name `BUCKET/KEY`
-  /// @param done the change that deletes the triggering record
+  /// @param done the change that deletes the index record that listed the key
   /// @return the number of versions and delete markers destroyed
   long expireVersions(String name, RecordChange done) {
     int slash = name.indexOf('/');
@@ -114,8 +115,8 @@ final class KeyExpiry {
     }
 
     // The order of the reads matters. Download counts are read before the history, so a count
-    // without a matching version is certainly an orphan. The rule is read after the history, so it
-    // can't belong to a deleted bucket of the same name.
+    // without a matching version is certainly an orphan: its version no longer exists. The rule is
+    // read after the history, so it can't belong to a deleted bucket of the same name.
     void run(RecordChange done) {
       records
           .all(COUNTS, RetentionRecords.countPrefix(bucket, key))
@@ -180,8 +181,10 @@ final class KeyExpiry {
       return truncated && destroyed > 0 ? Optional.of(nowMillis + 1) : plan.nextMillis();
     }
 
-    /// Hides the current version by adding a delete marker. The command checks that the download
-    /// count is unchanged by rewriting its record, so that record has to be read again afterwards.
+    /// Hides the current version by adding a delete marker. To make the command conditional on an
+    /// unchanged download count, the count's record is rewritten with the same value. That changes
+    /// the record's revision, so it has to be read again afterwards. An expected revision of 0
+    /// means that the record must not exist.
     private void hide(Row<StoredKeepRule> rule, Listed listed) {
       String name = countKey(listed);
       Row<Count> count = counts.get(name);

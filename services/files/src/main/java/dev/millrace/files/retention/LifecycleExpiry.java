@@ -126,9 +126,9 @@ public final class LifecycleExpiry {
     private long noncurrentSeen;
     private long dueVersions;
 
-    /// The creation time of the previous entry in the listing, which is the next newer version.
-    /// Lifecycle rules, unlike Millrace's own keep rules, use the dates that imported versions had
-    /// at their source.
+    /// The creation time of the previous entry in the listing, which is the next newer version. For
+    /// an imported version, this is the date that it had at its source. Lifecycle rules use that
+    /// date, unlike Millrace's own keep rules.
     private long successorMillis = nowMillis;
 
     Pass(Row<StoredBucketRules.Lifecycle> row, boolean dryRun) {

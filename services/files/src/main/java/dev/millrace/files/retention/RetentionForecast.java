@@ -33,10 +33,15 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /// Predicts when the versions of a file will expire or be locked, either as things stand or after a
-/// planned write, move or undelete. It applies three settings of one bucket: Millrace's own keep
-/// rule (see `StoredKeepRule`), the S3 lifecycle rules, and the default object lock. Every expiry
-/// date and lock that the `why` command, the console, links and previews show is calculated here.
-/// It changes nothing. Thread-safe.
+/// planned write, move or undelete. It changes nothing. Thread-safe.
+///
+/// It applies three settings of one bucket: Millrace's own keep rule (see `StoredKeepRule`), the S3
+/// lifecycle rules, and the default object lock. The `why` command, the console, links and previews
+/// get all their expiry dates and locks from this class.
+///
+/// A *history* is the list of a key's versions and delete markers, newest first, so the current
+/// version has index 0. An `end` is an expiry time, and `NEVER` means that the version doesn't
+/// expire.
 public final class RetentionForecast {
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -77,8 +82,9 @@ public final class RetentionForecast {
   private final long periodMillis;
 
   public RetentionForecast(Catalog catalog, Bucket bucket, long nowMillis) {
-    // The background task that expires versions records the retention period. Until it has run
-    // once, assume the minimum of one day.
+    // The retention period, which is how long one request keeps a version, is recorded by the
+    // background task that expires versions. Until that task has run once, assume the minimum of
+    // one day.
     this(
         catalog,
         bucket,
@@ -86,8 +92,8 @@ public final class RetentionForecast {
         ExpiryForecast.retentionPerDownload(catalog).orElse(Duration.ofDays(1)));
   }
 
-  /// @param period how long one request keeps a version, which is the setting
-  ///   `compute.keep-results`
+  /// @param period how much longer a version is kept for each time that it is requested, which is
+  ///   the setting `compute.keep-results`
   RetentionForecast(Catalog catalog, Bucket bucket, long nowMillis, Duration period) {
     this.records = new Records(catalog);
     this.bucket = bucket;
@@ -179,7 +185,11 @@ public final class RetentionForecast {
   }
 
   /// Reports what would be locked, and what would expire sooner, if a file's version history moved
-  /// to `key` and replaced the file there.
+  /// to `key`.
+  ///
+  /// The moved history normally goes on top of the existing one. If a file is at `key` now, it is
+  /// replaced, and a delete marker separates the two histories. But a moved history that is itself
+  /// deleted goes below an existing file, which stays current.
   ///
   /// @param source the forecast for the bucket that the file comes from
   /// @param existing the versions that `key` has now, newest first
@@ -190,7 +200,8 @@ public final class RetentionForecast {
       List<Listed> existing,
       BiConsumer<Consequence, String> consequences) {
     List<Version> after = new ArrayList<>(source.versions(moved.entries()));
-    // People move a job result in order to keep it, so any expiry is worth reporting.
+    // A file in a system bucket is a job result, and people move a job result in order to keep it.
+    // Ignore its present expiry times, so that any expiry at the destination is reported.
     Map<ObjectRef, Long> expiriesBefore =
         source.bucket.name().system() ? new HashMap<>() : source.expiryTimes(moved.key(), after);
     expiriesBefore.putAll(expiryTimes(key, versions(existing)));
@@ -206,6 +217,8 @@ public final class RetentionForecast {
   }
 
   /// Returns the entries of a history that remain when a new version or delete marker is added.
+  /// Unless versioning is enabled, the new entry replaces the null version, which is the one that
+  /// was written without versioning.
   private List<Version> survivors(List<Listed> history) {
     return versions(
         history.stream()
@@ -214,7 +227,10 @@ public final class RetentionForecast {
   }
 
   /// Reports the versions in the planned history `after` that would expire sooner than they do now,
-  /// or be locked. `before` holds the current expiry times.
+  /// or be locked. A version that is new to the bucket and already overdue is always reported. The
+  /// current version is reported separately from the older ones.
+  ///
+  /// @param before the present expiry time of each version
   private void reportEarlierExpiriesAndLocks(
       ObjectKey key,
       Map<ObjectRef, Long> before,

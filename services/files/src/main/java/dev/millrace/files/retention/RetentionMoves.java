@@ -28,10 +28,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Handles retention when files are moved. A keep rule can retain a version longer the more often
-/// it is requested, so this class moves the request counts together with the versions. A moved
-/// version keeps its date, so the move's preview also lists the destination's rules and the files
-/// that they would expire or lock. Thread-safe.
+/// Handles retention when files are moved. Thread-safe.
+///
+/// A keep rule can retain a version for longer the more often it is requested, so this class moves
+/// the request counts together with the versions.
+///
+/// It also adds to the preview of a move. A moved version keeps its date, so the destination's
+/// rules may expire it soon. The preview therefore lists those rules, and the files that they would
+/// expire or lock.
 public final class RetentionMoves implements MoveParticipant {
   private final Catalog catalog;
   private final Records records;

@@ -22,7 +22,8 @@ final class RetentionRecords {
   /// was set.
   record Survey(Optional<String> afterKey) {}
 
-  /// The requests and the explicit hold that extend a version's retention.
+  /// How often a version has been requested, and until when someone has explicitly asked to keep
+  /// it. Both extend the version's retention.
   ///
   /// @param keptUntilMillis the time until which someone has asked to keep the version
   record Count(long requests, Optional<Long> keptUntilMillis) {
@@ -34,7 +35,7 @@ final class RetentionRecords {
     }
   }
 
-  /// The retention period per request with which the `DUE` index was built.
+  /// How long one request keeps a version. The `DUE` index was built with this value.
   record Period(long millis) {}
 
   /// The keep rules, keyed by bucket name. While a bucket has a rule, the catalog writes a
@@ -45,8 +46,8 @@ final class RetentionRecords {
   /// The keys whose expiry times must be recomputed, as `BUCKET/KEY`.
   static final Kind<Mark> CHANGED = new Kind<>(ChangeFeed.CHANGED, Mark.class, Kind.Access.NONE);
 
-  /// The index by due time, keyed by `TIME/BUCKET/KEY`. An entry may be too early, but is never too
-  /// late.
+  /// The index of files by the time at which one of their versions is due to expire, keyed by
+  /// `TIME/BUCKET/KEY`. An entry's time may be too early, but is never too late.
   static final Kind<Mark> DUE = new Kind<>("due-key", Mark.class, Kind.Access.NONE);
 
   /// The surveys in progress, keyed by bucket name.
@@ -55,12 +56,13 @@ final class RetentionRecords {
   /// The request counts of versions, keyed by `BUCKET/KEY`, a NUL character and the version id.
   static final Kind<Count> COUNTS = new Kind<>("requests", Count.class, Kind.Access.NONE);
 
-  /// One record, with an empty key.
+  /// Holds the `Period`, in a single record with an empty key.
   static final Kind<Period> PERIOD = new Kind<>("keep-period", Period.class, Kind.Access.NONE);
 
   /// The revisions of rules that have been replaced. A command checks that a rule is unchanged by
-  /// requiring that its revision has no record here. Many concurrent commands can do that, whereas
-  /// a condition on the rule's own record would have to rewrite it.
+  /// requiring that the rule's revision has no record here. Many commands can make this check
+  /// concurrently. A condition on the rule's own record wouldn't allow that, because each command
+  /// would have to rewrite the record.
   static final Kind<Mark> RETIRED = new Kind<>("retired-keep-rule", Mark.class, Kind.Access.NONE);
 
   private RetentionRecords() {}
@@ -87,7 +89,8 @@ final class RetentionRecords {
     return RETIRED.put(Long.toString(rule.revision()), new Mark());
   }
 
-  /// Returns a no-op change that fails if the rule has changed since it was read.
+  /// Returns a no-op change that fails if the rule has changed since it was read. `expecting(0)`
+  /// requires that the `RETIRED` record doesn't exist.
   static RecordChange requireRuleUnchanged(Row<StoredKeepRule> rule) {
     return RETIRED.delete(Long.toString(rule.revision())).expecting(0);
   }

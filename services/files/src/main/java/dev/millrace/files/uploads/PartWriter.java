@@ -90,9 +90,10 @@ record PartWriter(
     }
   }
 
-  /// Cancels an upload that would replace a file stored after the upload's cutoff, a catalog
-  /// sequence number that the client supplied. Identical content is accepted, because a client
-  /// repeats a small upload if the response was lost.
+  /// Checks that the upload wouldn't replace a file that was stored after the upload's *cutoff*, a
+  /// catalog sequence number that the client supplied. If it would, the upload is cancelled. A file
+  /// with identical content may be replaced, because a client repeats a small upload if the
+  /// response was lost.
   ///
   /// @return the precondition that makes the commit fail if the file changes after this check
   private Precondition requireUnchanged(Row<OpenUpload> row, Written last) {
@@ -221,8 +222,9 @@ record PartWriter(
           ErrorCode.NO_SUCH_RECORD, "upload: its earlier parts were removed: start a new one");
     }
     Manifest all = Manifest.concatenation(List.of(earlier.get(), last.manifest()));
-    // Use the lease time of the last part. The earlier parts are already committed, so only the
-    // last part's chunks could be collected as garbage if they are too old.
+    // Give the joined manifest (chunk list) the volume lease time of the last part. Chunks can be
+    // collected as garbage if they stay uncommitted for too long, but that concerns only the last
+    // part, because the earlier parts are already committed.
     return new Content.Chunked(
         new Manifest(all.extents(), all.shortfall(), last.manifest().leasedMillis()));
   }

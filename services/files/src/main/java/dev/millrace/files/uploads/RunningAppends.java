@@ -8,10 +8,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Tracks the requests that are currently appending data to resumable uploads at this gateway. A
-/// client whose connection has broken asks for the offset immediately, while its last bytes are
-/// still being stored. If the response waits for those bytes, the client doesn't resume at an
-/// outdated offset and get a conflict. This is only an optimisation. Thread-safe.
+/// Tracks the requests that are currently appending data to resumable uploads at this gateway.
+/// Thread-safe.
+///
+/// A client whose connection has broken immediately asks for the upload's offset, while its last
+/// bytes are still being stored. The response waits for those bytes. Otherwise the client would
+/// resume at an outdated offset, and get a conflict. This is only an optimisation.
 final class RunningAppends {
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(3);
 

@@ -22,11 +22,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// The alert destinations in the catalog: those that an administrator has saved, and a copy of each
-/// master's `[alerts]` settings. Thread-safe. See decision 245.
+/// Stores the alert destinations in the catalog. It holds the destinations that an administrator
+/// has saved, and a copy of each master's `[alerts]` settings from `millrace.toml`. Thread-safe.
+/// See decision 245.
 ///
-/// Saved destinations take precedence. Without them, a master uses its own settings, and takes a
-/// webhook or an email address that it lacks from the newest copy that has one.
+/// Saved destinations take precedence. If there are none, a master uses its own settings. If those
+/// lack a webhook or an email address, the master takes it from the newest copy that has one.
 public record StoredAlertSettings(Records records, MasterKeys keys) {
   private static final String KEY = "settings";
   private static final int MAX_URL_CHARACTERS = 4096;
@@ -66,10 +67,12 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
                 .reduce(localSettings, AlertDestinations::or));
   }
 
-  /// Updates the copy of a master's settings. If they have changed, the copies of former masters
-  /// are dropped. Settings that no master had before also replace the saved destinations, so that
-  /// editing `millrace.toml` always has an effect, while merely restarting or adding a master has
-  /// none.
+  /// Updates the stored copy of a master's `[alerts]` settings. If they have changed, the copies of
+  /// nodes that are no longer masters are dropped.
+  ///
+  /// If the settings aren't empty and differ from every stored copy, the destinations that an
+  /// administrator saved are deleted too. An edit to `millrace.toml` therefore takes effect, while
+  /// merely restarting or adding a master changes nothing.
   public void recordFileSettings(
       String node, AlertDestinations fileSettings, Predicate<String> isMaster, Audit audit) {
     Records.retry(() -> {

@@ -18,9 +18,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Reports backup problems for the `health` command and for alerts. A failed or overdue backup
-/// makes the store unhealthy only if backups are scheduled; otherwise it is reported as a reminder.
-/// A backup target may consist of several disks that are plugged in by turns, and each disk is
-/// checked separately. Thread-safe.
+/// makes the store unhealthy only if backups are scheduled. Otherwise it is reported as a
+/// *reminder*, which the last argument of `Problem` selects. A backup target may consist of several
+/// disks that are plugged in by turns, and each disk is checked separately. Thread-safe.
 public final class BackupHealth {
 
   /// The age at which a backup counts as overdue if there is no schedule, or if its disk is one of
@@ -41,6 +41,9 @@ public final class BackupHealth {
     handlers.add(HealthOperations.LAST_BACKUP, (_, _) -> lastBackup());
   }
 
+  /// Returns the time of the newest good backup, and of the newest one that is known not to share a
+  /// disk with the store. A target whose address doesn't start with `/` is an S3 server, which
+  /// counts as separate.
   private HealthOperations.LastBackup lastBackup() {
     List<Long> lastGoodMillis = new ArrayList<>();
     List<Long> offStoreDiskMillis = new ArrayList<>();
@@ -96,6 +99,8 @@ public final class BackupHealth {
     return alerts;
   }
 
+  /// Describes a store that is still paused after a restore. `nextVolume` is present while some
+  /// volumes haven't been copied from the backup yet.
   private static Problem restoreProblem(BackupRecords.Restored restored) {
     return restored.nextVolume().isPresent()
         ? new Problem(

@@ -28,10 +28,11 @@ public final class BackupRecords {
   /// A backup target (the destination of backups), keyed by its address.
   ///
   /// @param sealed the target's address and its encrypted secrets
-  /// @param owner the owner that the marker stored in the target must list; empty in a restored
-  ///   store until it takes over the target
+  /// @param owner the owner id that this store expects to find in the marker that is stored in the
+  ///   target. It is empty in a restored store, until that store takes over the target
   /// @param attemptMillis when the last backup to this target started
-  /// @param cleanMillis the target holds no data that was deleted before this time
+  /// @param cleanMillis data that was deleted from the store before this time is no longer in the
+  ///   target
   /// @param errorInfo the code and details of `failure`, stored from data format 13 on
   public record StoredTarget(
       SealedTarget sealed,
@@ -168,8 +169,8 @@ public final class BackupRecords {
   /// The record of [StorePause], which keeps a restored store paused until an administrator
   /// confirms the restore. It describes the backup that the store was restored from.
   ///
-  /// @param nextVolume the first volume that still has to be filled from the backup; empty when all
-  ///   are filled
+  /// @param nextVolume the first volume whose data still has to be restored from the backup; empty
+  ///   when all have been restored
   /// @param unreadVolume the volume that the last attempt couldn't read completely
   public record Restored(
       SealedTarget source,
@@ -182,16 +183,18 @@ public final class BackupRecords {
   /// The key for the kinds of record that exist only once per store, such as the schedule.
   public static final String SINGLETON_KEY = "store";
 
-  /// The backup targets. A target receives all of the store's data, so this kind has
-  /// `Access.ACCOUNTS`: restoring an earlier catalog must not bring back a target that was removed.
+  /// The backup targets. A target receives all of the store's data, so restoring an earlier catalog
+  /// must not bring back a target that was removed. This kind therefore has `Access.ACCOUNTS`,
+  /// which makes a restore take these records from the newest catalog.
   public static final Kind<StoredTarget> TARGETS =
       new Kind<>("backup-target", StoredTarget.class, Kind.Access.ACCOUNTS);
 
   public static final Kind<BackupSchedule> SCHEDULE =
       new Kind<>("backup-schedule", BackupSchedule.class, Kind.Access.ACCOUNTS);
 
-  /// The running task, and below it the task's garbage hold. The record authorises a master to
-  /// write to a target, so a restore brings back neither.
+  /// The backup task that is running. This record authorises a master to write to a target, so a
+  /// restore must not bring it back. `Access.GRANTS` ensures that, both here and for the task's
+  /// garbage hold (`HOLD`).
   public static final Kind<RunningTask> RUNNING =
       new Kind<>("backup-task", RunningTask.class, Kind.Access.GRANTS);
 

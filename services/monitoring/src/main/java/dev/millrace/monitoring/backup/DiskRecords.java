@@ -137,8 +137,9 @@ public final class DiskRecords {
     });
   }
 
-  /// Summarises the disks in the target's record. It uses the backup time closest to now instead of
-  /// the latest, so that a clock that was once ahead has no lasting effect.
+  /// Returns the target's record, updated to summarise its disks. As the time of the last good
+  /// backup, it takes the disks' backup time that is closest to now, rather than the latest one.
+  /// That way, a clock that was once ahead has no lasting effect.
   private BackupRecords.StoredTarget summarise(
       BackupRecords.StoredTarget target, List<StoredDisk> disks) {
     long now = clock.currentMillis();

@@ -58,11 +58,13 @@ public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
     return new SnapshotRetention(counts);
   }
 
-  /// Returns the ids of the snapshots to keep, which always include the newest. Each period keeps
-  /// its best snapshot: the newest of those with the fewest missing chunks. The policy is applied
-  /// three times: to all snapshots, to those that were complete when written, and to those that are
-  /// still complete. An incomplete snapshot therefore never displaces a complete one, and damage,
-  /// which may be temporary, never causes a snapshot to be removed.
+  /// Returns the ids of the snapshots to keep, which always include the newest. For each period,
+  /// the best snapshot is kept: the newest of those with the fewest missing chunks.
+  ///
+  /// The policy is applied three times: to all snapshots, to those that were complete when written,
+  /// and to those that are still complete. A snapshot is kept if any of the three passes keeps it.
+  /// An incomplete snapshot therefore never displaces a complete one. Nor is a snapshot ever
+  /// removed because of later damage, which may be temporary.
   ///
   /// @param snapshots the snapshots as they were written, oldest first
   /// @param damaged the ids of the snapshots that have lost parts since then
@@ -111,8 +113,10 @@ public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
     return best.values();
   }
 
-  /// Returns the latest time by which a snapshot taken at `millis` will be pruned, provided that a
-  /// backup succeeds in every period from then on.
+  /// Returns the latest time by which a snapshot taken at `millis` will be pruned, provided that
+  /// every scheduled backup succeeds from then on.
+  ///
+  /// @param period the time between two scheduled backups
   long prunedByMillis(long millis, Duration period) {
     long end = millis + Duration.ofDays(1).toMillis();
     for (Map.Entry<ChronoUnit, Integer> rule : counts.entrySet()) {

@@ -61,8 +61,9 @@ public record WatcherRegistry(
     Source source = source(caller, report);
     String key = caller.id() + "/" + source.id();
     Optional<Row<StoredWatcher>> row = records.get(StoredWatcher.KIND, key);
-    // A new watcher needs write permission. A known one needs only a token whose scope covers the
-    // destination, so that it can still report that its account has lost the permission.
+    // A new watcher needs write permission for its destination. An already registered watcher is
+    // checked only if its token has a restriction (`caller.limit()`) that excludes the destination.
+    // It can therefore still check in to report that its account has lost the permission.
     if (row.isEmpty()
         || caller.limit().stream()
             .anyMatch(limit -> !limit.allows(Right.WRITE, report.bucket(), report.prefix()))) {

@@ -16,10 +16,13 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves the batches that gateways have written into the audit log's hash chain, and deletes the
-/// chain's oldest blocks. Each step is one command that is conditional on the chain's ends. Any
-/// number of processes can therefore run it concurrently, and every catalog checkpoint contains a
-/// consistent chain. Thread-safe. See decision 104.
+/// Maintains the audit log's hash chain. Gateways write entries in batches, and this class turns
+/// each batch into a block at the end of the chain. It also deletes the oldest blocks. Thread-safe.
+/// See decision 104.
+///
+/// Each step is one catalog command, which succeeds only if the `Ends` record hasn't changed since
+/// it was read. Any number of processes can therefore do this work concurrently, and every catalog
+/// checkpoint contains a consistent chain.
 public final class AuditChain {
   /// The number of batches handled per catalog command. This many fit even if all have the maximum
   /// size.

@@ -85,6 +85,9 @@ public final class AuditExpiry {
     return new Pruned(count);
   }
 
+  /// Deletes the batches that haven't joined the hash chain and whose entries are all older than
+  /// this time, and returns the number of entries deleted. Batch keys sort newest first, so the old
+  /// batches are those after the key for that time.
   private long deleteBatches(long beforeMillis) {
     Optional<String> newer = Optional.of(Audit.keyOf(beforeMillis - 1));
     long count = 0;

@@ -30,7 +30,9 @@ final class AuditLog {
     this.audit = audit;
   }
 
-  /// Flushes buffered entries, and returns the cursor from which to read the newest entry.
+  /// Flushes buffered entries, and returns the cursor from which to read the newest entry. This is
+  /// the start of the chain or, if some batches couldn't be moved into it, the start of the
+  /// batches.
   String startCursor() {
     audit.flush();
     return new AuditChain(records).tryToExtend() ? IN_CHAIN : "";

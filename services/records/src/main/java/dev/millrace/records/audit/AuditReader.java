@@ -87,6 +87,11 @@ public final class AuditReader {
     return page(found, Optional.of(cursor));
   }
 
+  /// Returns the filter that follows a file or folder through the log. A name without a slash means
+  /// a whole bucket.
+  ///
+  /// @param continued whether the request asks for a further page of a search, and so may reuse the
+  ///   cached filter
   private FileAuditFilter trace(String asked, boolean continued) {
     String file = asked.replaceFirst("^(mr|s3)://", "").replaceFirst("^[^/]*$", "$0/");
     var _ = new BucketName(file.split("/", 2)[0]);

@@ -36,7 +36,9 @@ public final class AuditSearch {
     this.ends = chain.ends().value();
   }
 
-  /// Finds a matching entry in the blocks around a time, nearest block first.
+  /// Finds a matching entry whose time is within `MARGIN_MILLIS` of `millis`. It scans outwards
+  /// from the block for that time, alternating between newer blocks (side 0) and older ones (side
+  /// 1). Each side ends at the first block that has no entry within the margin.
   public Optional<AuditEntry> findNear(long millis, Predicate<AuditEntry> matches) {
     long start = firstBlockFrom(millis);
     boolean[] sideExhausted = new boolean[2];

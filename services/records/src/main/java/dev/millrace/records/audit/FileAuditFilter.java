@@ -28,6 +28,11 @@ import java.util.stream.Stream;
 ///
 /// For example, if `inbox/a` was copied to `lab/a`, and a job then read `lab/a`, the trace of
 /// `lab/a` includes earlier downloads of `inbox/a` and later downloads of the job's result.
+///
+/// An entry that has a `target` records that data went from its `sources` to that target, through a
+/// copy, a move or a job. Each selected entry gets a *relation* (`via`), a phrase such as "a copy"
+/// that tells the user why it was selected. The empty string means that the entry names the traced
+/// file itself.
 final class FileAuditFilter {
   private static final int MAX_NAMES = 100_000;
   private static final Pattern VERSION = Pattern.compile("@([0-9a-f]{32})$");
@@ -44,7 +49,8 @@ final class FileAuditFilter {
   /// The actions whose subject is the id of a link, a space and a name.
   private static final Pattern ON_LINK = Pattern.compile("link-.*|(create|change|revoke)-link");
 
-  /// `BUCKET/KEY`, and the version when the log has it.
+  /// A file name as the log writes it: `BUCKET/KEY`, and the version id if the name ends in
+  /// `@VERSION`.
   private record Name(String path, Optional<String> version) {
     static Name of(String text) {
       Matcher version = VERSION.matcher(text);
@@ -70,11 +76,18 @@ final class FileAuditFilter {
   private final String folder;
   private final Pattern mention;
   private final JobOutputs jobOutputs;
+
+  /// The other names that held the traced data: its earlier and later names, and its copies.
   private final Map<String, List<Alias>> copies = new HashMap<>();
+
+  /// The paths of job outputs that derive from the traced data. A path may be a folder of output
+  /// files.
   private final Map<String, List<Alias>> outputs = new HashMap<>();
+
   private final Set<String> jobs = new HashSet<>();
 
-  /// The jobs of which only some outputs derive from the file, mapped to those outputs' names.
+  /// The `--each` jobs in which only some outputs derive from the traced file, mapped to the names
+  /// of those outputs. If a traced job isn't in this map, all its outputs count as derived.
   private final Map<String, Set<String>> derivedOutputsByJob = new HashMap<>();
 
   /// The folders that contain an analysis result for the file, mapped to the time of the first
@@ -95,8 +108,9 @@ final class FileAuditFilter {
             "(?:^| )" + Pattern.quote(file) + (file.endsWith("/") ? "" : "(?:$|[/@, ])"));
   }
 
-  /// Builds a trace. It reads the whole log from newest to oldest, and then rereads the parts with
-  /// copies and jobs from oldest to newest.
+  /// Builds a trace in two passes. The first reads the whole log from newest to oldest, and finds
+  /// the names that the file was copied from. The second rereads the parts that contain copies or
+  /// jobs from oldest to newest, and finds the file's copies and results.
   ///
   /// @param file `BUCKET/KEY`, which also matches a folder with that name, or `BUCKET/PREFIX/`
   static FileAuditFilter of(String file, AuditLog log, UncheckedVersionLookup versions) {
@@ -146,6 +160,9 @@ final class FileAuditFilter {
     }
   }
 
+  /// Extends the trace with one entry for a copy or a job. An entry without a target is the start
+  /// of a job, which is traced if its subject mentions the file. Otherwise, the target is traced if
+  /// any of the entry's sources is.
   private void followForward(AuditEntry entry) {
     if (entry.target().isEmpty()) {
       Optional<String> job = jobOf(entry);
@@ -174,6 +191,8 @@ final class FileAuditFilter {
     }
   }
 
+  /// Traces the outputs of a job that read the traced data. If the catalog can tell which outputs
+  /// derive from that data, only those are traced. Otherwise the job's whole output is.
   private void followJob(String job, AuditEntry entry, Name target, Alias alias) {
     Optional<List<String>> own =
         jobOutputs.derivedFrom(JobId.parse(job), Set.copyOf(sourcesIn(entry)));
@@ -257,8 +276,9 @@ final class FileAuditFilter {
     return entry.sources().stream().filter(it -> relation(it, entry).isPresent()).toList();
   }
 
-  /// Describes how an entry relates to the file. The string is empty if the entry names the file
-  /// itself, and absent if it is unrelated.
+  /// Describes how an entry relates to the traced file. Returns the empty string if the entry names
+  /// the file itself, and an empty `Optional` if the entry is unrelated. If there are several
+  /// relations, the alphabetically first is chosen, so a direct match wins.
   private Optional<String> relation(AuditEntry entry) {
     if (entry.action().equals("read-backup")) {
       return Optional.of("a backup, which may hold it");
@@ -326,8 +346,9 @@ final class FileAuditFilter {
         via = Optional.empty();
       }
     }
-    // Downloads and puts aren't matched against job output paths. A download's entry identifies the
-    // job that created its file, so it is matched by job, and a put creates an unrelated file.
+    // Downloads and puts aren't matched against the paths of job outputs. A download's entry
+    // identifies the job that created the file, so it is matched by that job instead. A put at such
+    // a path creates an unrelated file.
     if (entry.action().equals(Event.DOWNLOAD) || entry.action().equals("put")) {
       return via;
     }
@@ -339,8 +360,8 @@ final class FileAuditFilter {
     return via;
   }
 
-  /// Distinguishes a single recording's report, which a job created, from the totals of several,
-  /// which have no job.
+  /// Whether an entry is the download of a file that a job created. This distinguishes the report
+  /// on a single recording from a folder's summary of several recordings, which no job creates.
   private static boolean isOutputOfJob(AuditEntry entry) {
     return entry.action().equals(Event.DOWNLOAD) && entry.job().isPresent();
   }

@@ -88,8 +88,8 @@ final class FileNameHistory {
     for (var moves = new ArrayDeque<>(List.of(last)); !moves.isEmpty(); ) {
       MoveRecord move = moves.pop();
       if (followedBack.add(move)) {
-        // If a file was moved away from this name earlier, the name belonged to that file until
-        // then.
+        // Another file may have been moved away from this name earlier. If so, the traced file can
+        // only have had the name since then.
         Optional<MoveRecord> previousMoveAway =
             movesFrom(move.from())
                 .filter(it -> it.sequence() < move.sequence() && !sameCommit(it, move))

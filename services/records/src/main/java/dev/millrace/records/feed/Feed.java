@@ -156,8 +156,9 @@ public final class Feed {
         end);
   }
 
-  /// Whether a batch lacks entries because the feed was full. Otherwise the missed entries are
-  /// older than the subscription, and were trimmed while the subscription was being committed.
+  /// Whether a batch missed entries because the feed was full. A batch can also miss entries
+  /// harmlessly: they are older than the subscription, and were trimmed while the subscription was
+  /// being committed.
   public boolean overflowed(long after, Batch batch) {
     return batch.missed() > 0 && head() - after > FeedEntry.CAPACITY;
   }

@@ -30,6 +30,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Creates, looks up and revokes S3 access keys. Thread-safe.
+///
+/// A *chosen* key has an id and secret that the user supplied. A key is *limited* if it has an
+/// expiry time, a restriction on its permissions, or a policy. `RevokedKeys` lists the keys that a
+/// restore from backup has revoked; a key is removed from that list when it is created again or
+/// revoked explicitly.
 final class AccessKeys {
   /// The maximum number of permanent keys per account. A listing also shows at most this many
   /// temporary keys.
@@ -122,8 +127,10 @@ final class AccessKeys {
         : Optional.empty();
   }
 
-  /// Whether a key is unexpired and its parent key, if any, is still valid. A new key that reuses
-  /// the parent's id doesn't count as the parent.
+  /// Whether a key is unexpired and its parent key, if any, is still valid. The parent is the key
+  /// that requested a temporary key, or the root key for one of the root user's service accounts. A
+  /// new key that reuses the parent's id doesn't count as the parent, so the creation times are
+  /// compared too.
   boolean valid(StoredKey key) {
     return !key.expired(parts.clock().currentMillis())
         && (key.parent().isEmpty()

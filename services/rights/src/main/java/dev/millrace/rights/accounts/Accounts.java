@@ -63,10 +63,9 @@ public final class Accounts {
     }
   }
 
-  /// The key of the token cache, and unrelated to setup links despite its name.
+  /// The key of the cache that maps tokens to callers.
   ///
-  /// @param confidential whether the token was presented through `authenticateConfidential` or its
-  ///   background equivalent
+  /// @param confidential whether the request came by HTTPS or from this machine
   /// @param used whether the request counts as activity that keeps a session alive
   private record TokenCacheKey(String token, boolean confidential, boolean used) {}
 
@@ -245,8 +244,10 @@ public final class Accounts {
     return temporaryKeys.issue(caller, parent, session);
   }
 
-  /// Whether this key may become the root key: either it already is, with this secret, or the store
-  /// has no accounts and, according to `noBuckets`, no buckets.
+  /// Whether this key may become the root key. That is allowed if it already is the root key and
+  /// has this secret, or if the store is new: it has no accounts and no buckets.
+  ///
+  /// @param noBuckets whether the store has no buckets
   public boolean mayBecomeRoot(String accessKey, String secretKey, boolean noBuckets) {
     return root.hasKey(accessKey, secretKey) || (noBuckets && !records.any(Account.KIND, ""));
   }
@@ -262,6 +263,10 @@ public final class Accounts {
     return user;
   }
 
+  /// Adjusts a caller for frontends other than S3, which can't evaluate access policies. The caller
+  /// gains the permissions that its policies allow, and loses any that a `Deny` may restrict.
+  /// `confidential` is true for a request that came by HTTPS or from this machine, which a policy
+  /// that denies plain HTTP doesn't limit.
   private Caller outsideS3(Caller caller, boolean confidential) {
     return policies.withGrantsOutsideS3(caller.withConfidential(confidential), attached.of(caller));
   }
@@ -299,7 +304,8 @@ public final class Accounts {
   }
 
   /// Returns an account as a caller with its current permissions, for work that the store does on
-  /// its behalf. Empty if the account is disabled or removed.
+  /// its behalf. Empty if the account is disabled or removed. The id may also be that of
+  /// `Caller.HOME`, the administrator who has access to the node's data directory.
   public Optional<Caller> caller(String id) {
     return id.equals(Caller.HOME.id())
         ? Optional.of(Caller.HOME)
@@ -322,7 +328,7 @@ public final class Accounts {
     return accountLookup.bySignInName(typed).flatMap(account -> callerWithoutShares(account.id()));
   }
 
-  /// The accounts that may sign in, by name.
+  /// Returns the accounts that may sign in, sorted by name.
   public List<LinkOperations.Colleague> colleagues() {
     return accountLookup.accounts().stream()
         .filter(Account::active)
@@ -330,8 +336,9 @@ public final class Accounts {
         .toList();
   }
 
-  /// Adds to each caller the grants that `grants` returns for its id. This is set after
-  /// construction because shares depend on accounts.
+  /// Registers the source of the permissions that others have shared with an account. `grants` maps
+  /// an account's id to those permissions. It can't be passed to the constructor, because the code
+  /// for shares itself depends on this class.
   public void includeShares(Function<String, List<Grant>> grants) {
     accountLookup.includeShares(grants);
   }

@@ -31,9 +31,12 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Manages sessions and personal tokens. A secret consists of the account id and 192 random bits,
-/// 64 hexadecimal digits in all. Its record is keyed by `ACCOUNT/SHA-256`, so one read finds a
-/// secret, and one listing finds all of an account's credentials. Thread-safe.
+/// Manages *credentials*, which are sessions and personal tokens. Thread-safe.
+///
+/// A credential's secret consists of the account id and 192 random bits, 64 hexadecimal digits in
+/// all. Its record is keyed by `ACCOUNT/HASH`, where `HASH` is the secret's SHA-256. One read
+/// therefore finds a secret, and one listing finds all of an account's credentials. The last 16
+/// digits of the hash are the credential's id, which is what `Caller.credential()` returns.
 final class Credentials {
 
   /// The per-account limits on sessions and tokens. At the limit, a new session replaces the oldest
@@ -46,6 +49,8 @@ final class Credentials {
   private static final int LABEL_CHARS = 200;
   private static final Pattern SECRET = Pattern.compile("[0-9a-f]{64}");
 
+  /// The catalog record of a session or token. `user` is the account's name, and `limit` restricts
+  /// a token to some of the account's permissions.
   record Stored(
       String user,
       boolean session,
@@ -116,7 +121,8 @@ final class Credentials {
                 .map(it -> limits.apply(it, row.value().limit(), Optional.empty())));
   }
 
-  /// Whether a secret's account id belongs to a suspended account. The rest of the secret can't be
+  /// Whether a secret's account id belongs to a suspended account: one that is enabled, but that
+  /// its LDAP directory or OpenID provider no longer admits. The rest of the secret can't be
   /// checked, because suspension deletes sessions.
   boolean belongsToSuspendedAccount(String secret) {
     return SECRET.matcher(secret).matches()
@@ -147,8 +153,9 @@ final class Credentials {
                 caller.credential(), it.session(), it.createdMillis(), latestEnd(caller.id(), it)));
   }
 
-  /// Returns a credential's absolute expiry. A session's stored expiry may be just its idle
-  /// timeout, which moves with every use.
+  /// Returns the latest time at which a credential can expire, however often it is used. A
+  /// session's stored expiry may be earlier, because it may be just the idle timeout, which moves
+  /// with every use.
   private long latestEnd(String account, Stored stored) {
     if (!stored.session()) {
       return stored.endMillis();
@@ -159,6 +166,9 @@ final class Credentials {
         .orElse(stored.endMillis());
   }
 
+  /// Returns whether a session may still be used, which requires that its account exists and
+  /// doesn't lack a required second factor. If so, and the request counts as activity, the
+  /// session's idle timeout starts again.
   private boolean checkAndExtendSession(Row<Stored> session, boolean countsAsActivity) {
     Optional<Account> account =
         records
@@ -183,8 +193,8 @@ final class Credentials {
 
   private void updateExpiry(Row<Stored> session, long endMillis) {
     if (Math.abs(endMillis - session.value().endMillis()) > SessionRules.SLACK_MILLIS) {
-      // Another request may have updated it first. A full disk must not block the user, who needs
-      // the session to delete files.
+      // Ignore two failures. Another request may have updated the session first. And a full disk
+      // must not block the user, who needs the session to delete files.
       Failures.tolerating(
           Set.of(ErrorCode.PRECONDITION_FAILED, ErrorCode.DISK_FULL),
           () -> records.change(KIND.replace(session, session.value().endingAt(endMillis))));

@@ -20,10 +20,12 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Suspends the accounts of people who have left the organization. Each LDAP account is looked up
-/// in the directory. OpenID accounts are checked through [RefreshTokens], and are also suspended
-/// after some days without a sign-in. While either check fails, an alert and the background task's
-/// status report it.
+/// Suspends the accounts of people who have left the organization.
+///
+/// Accounts that are linked to an LDAP *directory* are looked up there. Accounts that are linked to
+/// an OpenID *provider* are checked through [RefreshTokens], and are also suspended after some days
+/// without a sign-in. As long as either check fails, the problem is shown in an alert and in the
+/// background task's status.
 ///
 /// A gateway runs the check when the previous one is old enough. Concurrent checks are harmless.
 public final class DepartedUserCheck {
@@ -40,14 +42,16 @@ public final class DepartedUserCheck {
   /// provider logs as a failed sign-in.
   private static final Duration PROVIDER_CHECK_INTERVAL = Duration.ofMinutes(5);
 
-  /// How long a provider outage can postpone a suspension. It covers a long weekend.
+  /// How long a provider outage can postpone a suspension for not signing in. Three days cover a
+  /// long weekend.
   private static final Duration MAX_OUTAGE_GRACE = Duration.ofDays(3);
 
   /// The outcome of the last check.
   ///
   /// @param revision the revision of the settings that the check used
-  /// @param providerDownMillis how long the provider has recently been failing. Suspensions are
-  ///   postponed by this time, which shrinks again once the provider works
+  /// @param providerDownMillis how long the provider has recently been failing. Nobody can sign in
+  ///   during an outage, so suspensions for not signing in are postponed by this time. It shrinks
+  ///   again while the provider works
   record Outcome(
       long checkedMillis, long revision, List<String> problems, long providerDownMillis) {}
 
@@ -88,6 +92,8 @@ public final class DepartedUserCheck {
     return records.get(KIND, KEY).map(Row::value);
   }
 
+  /// Runs the check if the last one is too old, or used other settings. Nothing is checked if no
+  /// sign-in settings have been stored, in which case their revision is 0.
   void runWhenDue() {
     StoredSettings.Loaded loaded = settings.load();
     Duration pause =
@@ -114,8 +120,7 @@ public final class DepartedUserCheck {
     }
   }
 
-  /// Runs the check now, using only the refresh tokens that haven't been used within
-  /// `refreshPause`.
+  /// Runs the check now. A refresh token that was used within the last `refreshPause` is skipped.
   void run(Duration refreshPause) {
     StoredSettings.Loaded loaded = settings.load();
     long now = parts.clock().currentMillis();
@@ -182,14 +187,15 @@ public final class DepartedUserCheck {
             () ->
                 ldap.bySubject(link.subject())
                     .map(LdapDirectory.Found::person)
-                    // A person in no allowed group counts as missing, so that the check for a wrong
-                    // setting below covers them. A disabled entry is a definite result, and is
-                    // applied immediately.
+                    // A person who is in no allowed group is treated as missing, and is suspended
+                    // only after the test for a wrong setting below. A disabled entry is a definite
+                    // result, so it is applied immediately.
                     .filter(person -> rules.admits(person) || !person.enabled())
                     .ifPresentOrElse(
                         person -> accounts.syncAccount(link, person, rules),
                         () -> missing.add(link));
-        // One entry that can't be read must not hide the departures of the others.
+        // One unreadable entry must not hide the departures of other people. But stop if the
+        // directory shows no people at all.
         if (!attempt(problems, syncLink)) {
           ldap.requirePeopleVisible();
         }
@@ -215,7 +221,8 @@ public final class DepartedUserCheck {
     }
     loaded.provider().check(redirectUris.get());
     for (Row<RefreshTokens.Stored> row : refreshTokens.all()) {
-      // One user's failure must not hide the departures of others, but an outage must end the loop.
+      // One user's failure must not hide the departures of others. After a failure, check the
+      // provider again, which throws and ends the loop if the provider is down.
       if (!attempt(problems, () -> refreshTokens.refresh(loaded, row, refreshPause))) {
         loaded.provider().check(redirectUris.get());
       }
@@ -231,6 +238,8 @@ public final class DepartedUserCheck {
     }
   }
 
+  /// Runs one step of the check, and returns whether it succeeded. An error of kind `USER`, such as
+  /// a wrong setting, is added to `problems`. Other errors are thrown.
   private static boolean attempt(List<String> problems, Runnable step) {
     try {
       step.run();

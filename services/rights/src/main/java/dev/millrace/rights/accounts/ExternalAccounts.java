@@ -22,8 +22,11 @@ import java.util.function.BiFunction;
 
 /// Keeps Millrace accounts in sync with what an LDAP directory or OpenID provider reports about
 /// their users. An account is linked to an external identity by its issuer and *subject*, the
-/// provider's stable id for the user. The account is created at the first sign-in, and suspended
-/// when the user is no longer admitted.
+/// provider's stable id for the user.
+///
+/// A user is *admitted* if the group rules allow them to sign in. The account is created at the
+/// first sign-in, and suspended when the user is no longer admitted. It is *active* if it is
+/// neither suspended nor disabled.
 ///
 /// This class never enables an account that an administrator has disabled, and never links an
 /// existing local account. Thread-safe. See decision 105.
@@ -72,9 +75,13 @@ record ExternalAccounts(
     return admit(withLinkedSubject(person), rules, address);
   }
 
-  /// Returns the account for a token that a program presents. A token that was issued before the
-  /// account was suspended is rejected. A token without group claims (`thin`) doesn't update the
-  /// account if the account's admission, role or groups depend on such claims.
+  /// Returns the account for an OpenID token that a program presents. A token that was issued
+  /// before the account was suspended is rejected. The time of the suspension is the link's
+  /// `confirmedMillis`.
+  ///
+  /// A token is `thin` if it has no groups claim, so that the user's groups are unknown. If the
+  /// user's admission, role or groups depend on that claim, a thin token neither creates nor
+  /// updates an account, and works only for an existing active one.
   Account admitToken(OpenIdPerson presented, GroupRules rules, String address) {
     ExternalPerson person = withLinkedSubject(presented);
     Optional<Account> existingAccount = find(person, person.subject()).map(Row::value);
@@ -108,10 +115,14 @@ record ExternalAccounts(
         || (account.role() == Role.ADMINISTRATOR && !rules.administrators().isEmpty());
   }
 
-  /// Returns the person with the subject that their account is linked to. A provider may identify
-  /// one person by several claims, one of which is preferred. If the account is linked by another
-  /// claim, it is relinked to the preferred one, unless a second account already uses that. Until
-  /// the cluster has been upgraded, only `sub` is used, because older nodes know no other claim.
+  /// Returns the person with the subject that their account is linked to.
+  ///
+  /// A provider may identify one person by several claims, each of which gives a subject. The
+  /// subject in `presented.person()` is the preferred one. If the account is linked to another
+  /// subject, it is relinked to the preferred one, unless a second account already uses that.
+  ///
+  /// Until the cluster has been upgraded, only the `sub` claim is used, because older nodes know no
+  /// other.
   private ExternalPerson withLinkedSubject(OpenIdPerson presented) {
     ExternalPerson person = presented.person();
     if (presented.subjects().size() == 1 || !parts.records().isFormatEnabled(FeatureFormat.MOVES)) {
@@ -154,8 +165,8 @@ record ExternalAccounts(
     });
   }
 
-  /// Returns a directory entry's person with the subject that their account is linked to, if they
-  /// have an account.
+  /// Returns the person in a directory entry, with the subject that their account is linked to.
+  /// Returns empty if they have no account.
   Optional<ExternalPerson> withLinkedSubject(LdapDirectory.Found entry) {
     return entry.subjects().stream()
         .filter(subject -> find(entry.person(), subject).isPresent())
@@ -178,7 +189,8 @@ record ExternalAccounts(
 
   private void createUnlessLinked(ExternalPerson person, ExternalLink link) {
     for (int number = 1; accountLookup.bySignInKey(link.signInKey()).isEmpty(); number++) {
-      // A restored snapshot's settings may admit a group that has since lost its access.
+      // A store is paused after a restore. The restored settings may still admit a group that has
+      // lost its access since the backup, so don't create accounts.
       if (StorePause.isPaused(parts.catalog())) {
         throw new MillraceException(
             ErrorCode.UNAUTHENTICATED,

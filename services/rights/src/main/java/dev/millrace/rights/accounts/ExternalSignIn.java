@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
 
 /// Signs users in through an LDAP directory or an OpenID provider. Only sign-ins contact these
 /// services, so other requests aren't delayed if they are slow. Thread-safe.
+///
+/// An OpenID sign-in takes several requests. Its secrets are derived from a random *seed* that the
+/// client keeps, so any gateway can finish it.
 final class ExternalSignIn {
   private static final Logger LOG = LoggerFactory.getLogger(ExternalSignIn.class);
   private static final int SEED_BYTES = 32;
@@ -109,9 +112,9 @@ final class ExternalSignIn {
             Optional<LdapDirectory.Found> found = ldap.byName(name).or(findByLinkedAccount);
             Optional<ExternalPerson> linked = found.flatMap(accounts::withLinkedSubject);
             if (found.isPresent() && linked.isEmpty()) {
-              // If the typed name belongs to a linked account, look that account up by its id. This
-              // throws while the directory hides the id attribute, so that nobody gets a second
-              // account.
+              // The entry has no account yet. But the typed name may belong to a linked account, so
+              // look that one up by its directory id. The lookup throws if the directory hides the
+              // id attribute, which prevents the person from getting a second account.
               var _ = findByLinkedAccount.get();
             }
             // A directory accepts many spellings of a name, so failed attempts are counted per

@@ -31,12 +31,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Moves the permissions on a folder along with the folder, and reports whose access a move
-/// changes.
+/// Moves the permissions (*grants*) on a folder along with the folder, and reports whose access a
+/// move changes. Thread-safe.
 ///
-/// A permission moves only if the destination folder has no files, and only if the caller has that
-/// permission there. A move therefore never exposes other people's files, or grants more than its
-/// caller has. Thread-safe.
+/// A permission moves only if the destination folder has no files, and only if the user who makes
+/// the move has the same permission at the destination. A move therefore never exposes other
+/// people's files, or grants more than that user has.
 public final class GrantMoves implements MoveParticipant {
   private final Accounts accounts;
   private final Records records;
@@ -125,8 +125,12 @@ public final class GrantMoves implements MoveParticipant {
         : Optional.of("the destination already contains other files, or deleted ones");
   }
 
-  /// Reports the permissions that a user gains or loses through a move. Grants on or inside a moved
-  /// folder are omitted, because each is reported separately.
+  /// Reports the permissions that a user gains or loses through a move.
+  ///
+  /// A permission is gained if the user didn't have it on the source, but has it on the
+  /// destination, or on a subfolder of the destination that receives files. It is lost if the user
+  /// had it on the source but not on the destination. Grants on or inside a moved folder don't
+  /// count as lost, because each of them is reported separately.
   private List<Effect> changesOfAccess(Move move, Caller person) {
     Set<Right> gained = EnumSet.noneOf(Right.class);
     Set<Right> lost = EnumSet.noneOf(Right.class);
@@ -165,7 +169,8 @@ public final class GrantMoves implements MoveParticipant {
     return effects;
   }
 
-  /// Whether the move will put files into `inner`, a folder within the destination.
+  /// Whether the move will put files into `inner`, a folder within the destination. It will if the
+  /// corresponding folder of the source has any files.
   private boolean reachesInto(Renamed rename, KeyScope inner) {
     return !versions.isVacant(inner.moved(rename.to(), rename.from()));
   }

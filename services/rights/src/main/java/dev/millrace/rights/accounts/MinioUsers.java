@@ -31,8 +31,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Imports MinIO's users, groups and service accounts. It never takes over an account or group that
-/// wasn't imported, because the imported keys would gain its permissions. Thread-safe.
+/// Imports MinIO's users, groups and service accounts (additional access keys of a user). It never
+/// takes over an account or group that wasn't imported, because the imported keys would gain its
+/// permissions. Thread-safe.
+///
+/// An account or group may get a different name in Millrace. Its *source name* is the name that it
+/// had in MinIO, and is stored with its attached policies. An account or group counts as imported
+/// if it has a source name.
 record MinioUsers(
     Accounts.Parts parts,
     AccountLookup accountLookup,
@@ -199,8 +204,8 @@ record MinioUsers(
     return new MinioNames(ofUsers, ofGroups);
   }
 
-  /// Returns the changes that set a user's imported groups. A missing group fails the user's
-  /// import, because that group's policies may deny something.
+  /// Returns the changes that set a user's imported groups. If one of the groups hasn't been
+  /// imported, the user's import fails, because that group's policies may deny something.
   private List<RecordChange> memberships(Account account, List<String> sourceNames) {
     List<String> before =
         accountLookup.view(account).groups().stream()
@@ -213,6 +218,8 @@ record MinioUsers(
     return groups.membershipChanges(account.id(), before, after);
   }
 
+  /// Imports a service account as an access key of its parent user. If the service account is
+  /// disabled or has expired, it is left out, and a key from an earlier import is revoked.
   private Imported serviceAccount(Caller caller, ServiceAccount key) {
     Optional<Long> lifetimeMillis =
         key.expiresMillis().map(end -> end - parts.clock().currentMillis());
@@ -245,8 +252,11 @@ record MinioUsers(
   }
 
   /// Finds the account that corresponds to MinIO's root user: the administrator who has the access
-  /// key `name`. The export archive doesn't identify the root user, and a service account's unknown
-  /// parent could also be an LDAP user.
+  /// key `name`.
+  ///
+  /// This is needed when a service account's parent isn't a user in MinIO's export archive. The
+  /// archive doesn't identify the root user, and such a parent could also be an LDAP user, so it
+  /// can't simply be assumed to be root.
   private Row<Account> root(String name) {
     return keys.administratorWithUnrestrictedKey(name)
         .orElseThrow(() ->
@@ -272,8 +282,9 @@ record MinioUsers(
             .collect(Collectors.toMap(Row::key, row -> row.value().user())));
   }
 
-  /// Whether a key was imported from MinIO. The label alone isn't enough: any user can choose a
-  /// label, but only an administrator can choose a secret.
+  /// Whether a key was imported from MinIO: it has the import's label, and its secret was `chosen`
+  /// instead of generated. The label alone isn't enough, because any user can choose a label,
+  /// whereas only an administrator can choose a secret.
   static boolean isImported(Row<StoredKey> key) {
     return key.value().chosen().isPresent() && key.value().label().startsWith(LABEL);
   }

@@ -29,7 +29,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Manages the named policies that can be attached to accounts and groups. Thread-safe.
+/// Manages the named policies that can be attached to accounts and groups. An account or group to
+/// which a policy is attached is called its *holder*. Thread-safe.
+///
+/// A holder normally stores only a reference to the policy. A holder that was imported from MinIO
+/// may store its own copy of the policy's text instead. Setting the policy replaces all such copies
+/// with references.
 record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, PolicyRules rules) {
   /// A policy, keyed by its name.
   ///
@@ -42,8 +47,8 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
       new Kind<>("named-policy", Definition.class, Kind.Access.ACCOUNTS)
           .sinceFormat(FeatureFormat.MOVES);
 
-  /// The value that an account or group stores, in place of its own copy of a policy's text, to
-  /// refer to the named policy.
+  /// The marker for a reference. Each holder stores a map from policy name to policy text. If the
+  /// text is this empty string, the named policy's current definition applies.
   private static final String BY_NAME = "";
 
   private static final String DENIES_ALL =
@@ -67,8 +72,10 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
     handlers.add(MinioUserOperations.POLICY, this::fromMinio);
   }
 
-  /// Resolves an attached policy to its translated text. A missing policy denies everything,
-  /// because it might have denied anything.
+  /// Returns the text to enforce for an attached policy. If the named policy no longer exists, the
+  /// result denies everything, because the policy might have contained any `Deny` statement.
+  ///
+  /// @param stored the holder's own copy of the text, or `BY_NAME`
   String resolveText(String name, String stored) {
     return stored.equals(BY_NAME)
         ? find(name).map(Definition::translated).orElse(DENIES_ALL)
@@ -221,8 +228,8 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
     });
   }
 
-  /// Attaches a policy. The policy's record is rewritten too, so that a concurrent removal
-  /// conflicts.
+  /// Attaches a policy to an account or group. The policy's record is rewritten unchanged in the
+  /// same transaction, so that a concurrent attempt to remove the policy fails with a conflict.
   private void attach(Caller caller, Attach request) {
     String name = request.policy();
     records.requireFormat(KIND.format());
@@ -279,6 +286,8 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
     return account.key();
   }
 
+  /// Returns a holder's policies with a reference to `name` added, replacing any copy of that
+  /// policy.
   private static Stored with(Stored holder, String name) {
     Map<String, String> policies = new TreeMap<>(holder.policies());
     policies.put(name, BY_NAME);

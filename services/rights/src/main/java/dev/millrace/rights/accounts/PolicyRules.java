@@ -8,8 +8,9 @@ import java.util.function.Consumer;
 /// The operations on AWS-style JSON access policies that the account classes need: validating them,
 /// translating them from MinIO, and applying them outside S3.
 public interface PolicyRules {
-  /// Adjusts a caller for frontends other than S3, which can't evaluate policies. The caller gains
-  /// the permissions that its policies amount to, and loses those that a `Deny` may restrict.
+  /// Adjusts a caller for frontends other than S3, which can't evaluate policies. What the policies
+  /// allow is converted to ordinary permissions and added. Any permission that a `Deny` statement
+  /// might restrict is removed.
   Caller withGrantsOutsideS3(Caller caller, AttachedPolicies.OfAccount attached);
 
   /// Whether a `Deny` may refuse an action anywhere in a scope.

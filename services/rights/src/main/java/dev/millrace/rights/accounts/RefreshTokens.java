@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.Optional;
 
 /// Stores each user's latest refresh token from the OpenID provider, and periodically uses it to
-/// find out whether the provider still admits the user. A refused refresh can suspend an account,
-/// but a successful one doesn't postpone a suspension. Thread-safe.
+/// find out whether the provider still admits the user. If the provider refuses the token, the
+/// account can be suspended. A successful refresh doesn't count as a sign-in, so it doesn't
+/// postpone the suspension of an account that nobody signs in to. Thread-safe.
 ///
-/// A provider may accept each token only once, so before a gateway uses a token, it claims it by
-/// writing the current time to its record.
+/// A provider may accept each token only once. Before a gateway uses a token, it therefore claims
+/// the token by writing the current time to the token's record.
 record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUris redirectUris) {
   static final Duration REFRESH_INTERVAL = Duration.ofMinutes(15);
 
@@ -53,9 +54,12 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
     return parts.records().stream(KIND, "").toList();
   }
 
-  /// Refreshes a token unless it was used within `pause`, and deletes it if it is no longer useful.
+  /// Refreshes a token unless it was used within `pause`. The token is deleted instead if its
+  /// account is gone, inactive or no longer uses OpenID, if refresh tokens are turned off, or if
+  /// the configured OpenID client has changed.
   ///
-  /// @throws MillraceException CONFIGURATION if it can't be determined whether the user has left
+  /// @throws MillraceException CONFIGURATION if it can't be determined whether the provider still
+  ///   admits the user
   void refresh(StoredSettings.Loaded loaded, Row<Stored> row, Duration pause) {
     Stored stored = row.value();
     Optional<Account> owner =
@@ -103,6 +107,11 @@ record RefreshTokens(Accounts.Parts parts, ExternalAccounts accounts, RedirectUr
     });
   }
 
+  /// Sends a claimed token to the provider, and stores the replacement token if one is returned. A
+  /// refusal suspends the account, unless the stored token has changed in the meantime.
+  ///
+  /// The account is also updated from the provider's response, unless that response is *thin*,
+  /// which means that it lacks the groups claim.
   private void refreshAtProvider(StoredSettings.Loaded loaded, Account account, Stored claimed) {
     ExternalLink link = account.external().orElseThrow();
     OpenIdProvider.RefreshResult refreshResult =

@@ -16,10 +16,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Manages the administrator whose access key is passed to a node at startup, in
-/// `MILLRACE_ROOT_USER` and `MILLRACE_ROOT_PASSWORD`. A store has only one such root key, so
-/// changing the variables revokes the previous key, the keys derived from it (its service
-/// accounts), and the password that was set with it. Thread-safe. See decision 170.
+/// Manages the root administrator, whose access key is passed to a node at startup in
+/// `MILLRACE_ROOT_USER` and `MILLRACE_ROOT_PASSWORD`. Thread-safe. See decision 170.
+///
+/// A store has only one such *root key*. Changing the variables therefore revokes the previous root
+/// key and its *service accounts*, which is MinIO's term for the keys derived from it. It also
+/// removes the password that was set from the previous key.
+///
+/// The changes are made as `Caller.HOME`, the built-in administrator who has direct access to the
+/// node's data directory.
 record RootAccount(
     Accounts.Parts parts, AccountLookup accountLookup, Users users, AccessKeys keys) {
   private static final String LABEL = "MILLRACE_ROOT_USER";
@@ -73,8 +78,8 @@ record RootAccount(
     if (row.isEmpty()) {
       changes.addAll(users.changesToCreate(Caller.HOME, account));
     } else if (!row.get().value().equals(account)) {
-      // Avoid needless writes: after a restore, only accounts that nobody has modified are
-      // re-enabled.
+      // Write the account only if it has changed. After a restore, an account is re-enabled only if
+      // its record hasn't been modified.
       changes.addAll(users.changesToReplace(Caller.HOME, row.get(), account));
     }
     changes.add(SetupLink.invalidateLink());
@@ -99,14 +104,17 @@ record RootAccount(
         .map(row -> new StoredKey.Parent(row.key(), row.value().createdMillis()));
   }
 
-  /// The valid service accounts of a root key. Expired ones are omitted, because storing the new
-  /// root key may delete them too.
+  /// Returns the valid service accounts of a root key: the keys of the same account that have a
+  /// parent key, or were imported from MinIO. Expired keys are omitted, because the changes that
+  /// store the new root key may already delete them.
   private Stream<Row<StoredKey>> serviceAccounts(StoredKey root) {
     return parts.records().stream(StoredKey.PERMANENT, "")
         .filter(row -> row.value().account().equals(root.account()) && keys.valid(row.value()))
         .filter(row -> row.value().parent().isPresent() || MinioUsers.isImported(row));
   }
 
+  /// Finds the root keys, which have `LABEL` as their label and a secret that was chosen instead of
+  /// generated.
   private static List<Row<StoredKey>> rootKeys(Records records) {
     return records.stream(StoredKey.PERMANENT, "")
         .filter(row -> row.value().chosen().isPresent() && row.value().label().equals(LABEL))

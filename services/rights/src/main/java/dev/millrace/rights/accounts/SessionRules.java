@@ -6,9 +6,11 @@ import dev.millrace.signin.SignInSettings;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/// Decides how long sessions last, and who may have one. The idle timeout is stored as an early
-/// expiry that each use extends, so an expired session stays expired if the timeout is later
-/// raised.
+/// Decides how long sessions last, and who may have one.
+///
+/// To implement the idle timeout, each session stores an expiry time, which moves forward whenever
+/// the session is used. A session that has expired therefore stays expired, even if the timeout is
+/// raised later.
 record SessionRules(Supplier<SignInSettings> settings) {
   private static final Duration LIFETIME = Duration.ofDays(30);
 
@@ -25,7 +27,7 @@ record SessionRules(Supplier<SignInSettings> settings) {
     long lifetimeMillis = LIFETIME.toMillis();
     if (account.usesOpenId()) {
       // An OpenID account is suspended after a period without sign-ins. Limit sessions to half of
-      // it, so that a user who works every day signs in again in time.
+      // that period, so that an active user has to sign in again before the account is suspended.
       lifetimeMillis =
           Math.min(
               lifetimeMillis,

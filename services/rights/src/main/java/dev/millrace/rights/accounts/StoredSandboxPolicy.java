@@ -46,9 +46,9 @@ public final class StoredSandboxPolicy implements SandboxSettings {
     return row.map(Row::value).orElse(SandboxPolicy.FULL_ONLY);
   }
 
-  /// Whether the store has a single user: there is at most one account, and it is an administrator,
-  /// which is taken to be the one with which the store's owner signs in to the console. Disabled
-  /// accounts count too, because their files are still stored.
+  /// Whether the store's owner is its only user. That is the case if there are no accounts, or if
+  /// the only account is an administrator, which is assumed to be the owner's console account.
+  /// Disabled accounts count too, because their files are still stored.
   @Override
   public boolean hasOnlyOwner() {
     List<Row<Account>> accounts = records.list(Account.KIND, "", Optional.empty(), 2).entries();

@@ -84,7 +84,8 @@ final class Users {
   }
 
   /// Stores a new account together with other changes. Fails with RECORD_EXISTS if its name is
-  /// taken, or its alias (its e-mail address or external identity) belongs to another account.
+  /// taken, or if its *alias* belongs to another account. The alias (`Account.signInKey()`) is the
+  /// account's e-mail address or external identity.
   Account create(Caller caller, Account account, List<RecordChange> otherChanges) {
     String name = account.name();
     List<RecordChange> changes = new ArrayList<>(otherChanges);
@@ -228,9 +229,9 @@ final class Users {
     });
   }
 
-  /// Returns the changes that store an updated account. If it is no longer active or its sign-in
-  /// method has changed, they also revoke its invitation, its refresh token and its sessions,
-  /// except the caller's own.
+  /// Returns the changes that store an updated account. If the account is no longer active, or its
+  /// sign-in method has changed, the changes also revoke its invitation, its refresh token and its
+  /// sessions. The caller's own session is kept.
   List<RecordChange> changesToReplace(Caller caller, Row<Account> row, Account next) {
     List<RecordChange> changes = new ArrayList<>(List.of(Account.KIND.replace(row, next)));
     if (!next.signInKey().equals(row.value().signInKey())) {
@@ -245,6 +246,8 @@ final class Users {
     return changes;
   }
 
+  /// Returns the change that reserves the account's alias, if it has one. Fails with RECORD_EXISTS
+  /// if another account has that alias.
   private List<RecordChange> claimAlias(Account account) {
     account
         .signInKey()

@@ -21,7 +21,8 @@ record AuditTrail(Caller caller, Audit audit, StoredQuotas quotas) {
     return FeedOrigin.current().by(caller.name(), caller.address());
   }
 
-  /// Records the creation of a bucket, and charges the bucket to its creator's quota.
+  /// Records the creation of a bucket, and charges the bucket to its creator's quota. Nobody is
+  /// charged if the caller used the data directory's own administrator token (`caller.home()`).
   void recordBucketCreation(BucketName name) {
     recordAdminAction("make-bucket", name.value());
     if (!caller.home()) {

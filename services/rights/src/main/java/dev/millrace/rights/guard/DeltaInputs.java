@@ -23,11 +23,12 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Adds a Delta Lake table's transaction log to the inputs of a SQL query that selects only some of
-/// the table's files. Without the log, the query would read deleted rows. With `--each`, no task
-/// receives the log, so this class checks the files against it instead.
+/// the table's files. Without the log, the query would read deleted rows. With `--each`, the query
+/// runs on each file separately and no task receives the log, so this class checks the selected
+/// files against the log instead.
 ///
-/// This belongs in the permission-checking layer, because it must be able to find a log that the
-/// caller may not read, and then reject the query.
+/// This work belongs in the permission-checking layer, because it must be able to find a log that
+/// the caller may not read, and then reject the query.
 ///
 /// @param files file access without permission checks
 record DeltaInputs(
@@ -146,8 +147,9 @@ record DeltaInputs(
         .map(root -> root + DeltaNames.LOG);
   }
 
-  /// Whether the caller may not read a log that doesn't concern the input anyway, because the input
-  /// is in a subfolder that the table has never used.
+  /// Whether a table's log can be ignored although the input lies inside the table's folder. That
+  /// is the case if the caller may not read the log, and the input is in a subfolder that the table
+  /// has never used.
   private boolean isUnrelatedAndUnreadable(PrefixInput input, String root) {
     var tables = new DeltaTables(versions, reader, input.bucket());
     return !caller.may(Right.READ, input.bucket(), root + DeltaNames.LOG)

@@ -43,6 +43,11 @@ import java.util.function.Supplier;
 /// explicitly and forward none unchecked: a new abstract method doesn't compile until it has a
 /// check, and a new default method can only call the checked ones. Ordinary users get no [Admin],
 /// and no [Plans] (direct transfers to and from storage nodes).
+///
+/// `caller.limit()` is present if the caller uses a *restricted* token or key, which has only part
+/// of its account's permissions. A restricted token's job calls go through `LimitedJobs`, which
+/// allows only queries. A key that is restricted by an S3 policy (`caller.policy()`) gets no access
+/// to jobs.
 public final class Guard implements PermissionCheck {
   private static final int MAX_IDEMPOTENCY_KEYS = 20_000;
 
@@ -140,8 +145,9 @@ public final class Guard implements PermissionCheck {
         detailsLookup);
   }
 
-  /// Returns the jobs interface for a caller. Fails with UNAUTHENTICATED if the caller is not
-  /// signed in.
+  /// Returns the jobs interface for a caller. If the caller uses a restricted token, each new job's
+  /// id embeds a hash of that token, so that the token's jobs can be recognised later. Fails with
+  /// UNAUTHENTICATED if the caller is not signed in.
   public Jobs jobs(Caller caller) {
     return caller.limit().isEmpty()
         ? jobs(caller, Jobs::submit)
@@ -203,9 +209,10 @@ public final class Guard implements PermissionCheck {
     return new AuditedAdmin(backend.admin(), trail(caller));
   }
 
-  /// Returns transfer plans, which only administrators get. A plan contains a version's data key,
-  /// which copies and reused results share, and its tokens stay valid after a permission is
-  /// revoked. Ordinary users' data therefore goes through a gateway.
+  /// Returns the interface for transfer plans, with which a client reads and writes directly on the
+  /// storage nodes. Only administrators get plans, for two reasons. A plan contains a version's
+  /// data key, which also decrypts copies and reused results. And a plan's tokens stay valid after
+  /// a permission is revoked. Ordinary users' data therefore goes through a gateway.
   ///
   /// @throws MillraceException UNSUPPORTED for an ordinary user, which makes clients transfer
   ///   without a plan

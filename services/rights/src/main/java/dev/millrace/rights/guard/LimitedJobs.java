@@ -38,7 +38,8 @@ final class LimitedJobs implements Jobs {
   private final UserJobs accountJobs;
   private final UserPermissions permissions;
 
-  /// The jobs whose inputs have been checked. An instance's permissions never change.
+  /// The jobs that this token has already been allowed to access. The check needn't be repeated,
+  /// because the caller's permissions are fixed for the life of this object.
   private final Set<JobId> permittedJobs = ConcurrentHashMap.newKeySet();
 
   /// @param jobs a jobs interface without permission checks, which makes the token's account the
@@ -85,8 +86,8 @@ final class LimitedJobs implements Jobs {
     return id;
   }
 
-  /// Whether the token may read at all. A query without files has no input check that would reject
-  /// an upload-only token.
+  /// Whether the token has read permission at all. This is checked separately because a query may
+  /// have no input files, and the check of its inputs would then let an upload-only token through.
   private boolean readsAnything() {
     return permissions.caller().limit().orElseThrow().rights().contains(Right.READ);
   }

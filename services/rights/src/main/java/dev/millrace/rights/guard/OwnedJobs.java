@@ -52,6 +52,8 @@ final class OwnedJobs implements Jobs {
     this.detailsLookup = detailsLookup;
   }
 
+  /// Returns the owner for new jobs, or empty if the caller uses the data directory's own
+  /// administrator token, which has no account.
   private Optional<JobOwner> owner() {
     Caller caller = trail.caller();
     return caller.home() ? Optional.empty() : Optional.of(new JobOwner(caller.id(), caller.name()));
@@ -111,7 +113,9 @@ final class OwnedJobs implements Jobs {
         + (more > 0 ? " and " + more + " more" : "");
   }
 
-  /// If an administrator repeats another user's job, the new job belongs to the administrator.
+  /// Runs an earlier job again. The job is resubmitted as a new request if it belongs to another
+  /// user, or if its recorded trust can't be copied. If an administrator repeats another user's
+  /// job, the new job belongs to the administrator.
   @Override
   public JobProgress again(JobId id) {
     JobSpec earlier = jobs.progress(id).job().spec();
@@ -138,8 +142,10 @@ final class OwnedJobs implements Jobs {
             List.of()));
   }
 
-  /// Whether a job's recorded trust can't be copied: its owner is no longer an administrator, or it
-  /// was accepted before trust was recorded.
+  /// Whether a repeat of the caller's own job needs a different trust setting from the recorded
+  /// one. For an ordinary user, that is the case if the job was trusted, because its owner was then
+  /// an administrator. For an administrator, it is the case if the job was accepted before trust
+  /// was recorded.
   private boolean trustDiffers(JobId id, JobSpec spec) {
     if (!spec.program().startsProcesses() || spec.options().unsandboxed()) {
       return false;

@@ -266,15 +266,17 @@ final class UserJobs implements Jobs {
     return redacted(() -> jobs.retryFailed(id));
   }
 
-  /// Checks the program and the inputs of an earlier job, and returns its spec.
+  /// Checks that the user may still run an earlier job's program and read its inputs, and returns
+  /// the job's spec.
   private JobSpec requireRunnable(JobId id) {
     Explanation from = jobs.explain(requireOwnedByCaller(id), Integer.MAX_VALUE);
     JobSpec computed = from.computed().spec();
     if (!permitted(computed.program(), computed.options()).equals(computed.program())
         || !from.inputs().stream()
             .allMatch(input -> permissions.require(Right.READ, input.ref()).equals(input.ref()))) {
-      // The job was submitted while the account was an administrator, and uses files outside its
-      // private prefix.
+      // The permission check mapped one of the job's keys into the user's private prefix, so the
+      // job uses files outside that prefix. It must have been submitted while the account was an
+      // administrator.
       throw AccessErrors.forAdministrators("the files of job " + id);
     }
     return from.job().spec();

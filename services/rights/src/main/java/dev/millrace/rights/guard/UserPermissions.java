@@ -52,8 +52,9 @@ final class UserPermissions {
   ///
   /// @param key a key, or a prefix to check the permission for all keys that start with it
   boolean may(Right right, BucketName bucket, String key) {
-    // A restricted token has only its grants, because the account's jobs may have read files
-    // outside them.
+    // A restricted token (`caller.limit()` is present) has only its grants, even in system buckets.
+    // It must not see the account's job results, because those jobs may have read files that the
+    // token can't.
     if (!bucket.system() || caller.limit().isPresent()) {
       return caller.may(right, bucket, key);
     }

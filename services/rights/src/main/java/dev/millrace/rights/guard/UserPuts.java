@@ -29,12 +29,16 @@ import java.util.Optional;
 ///
 /// Recorded results, links and workers' cached files all rely on an id always referring to the same
 /// bytes. A user who could choose ids could destroy a version and store different bytes under its
-/// id, or take an id that a job is about to use. The id in a request therefore serves only as a
-/// *mark*, by which a retried put is recognised as long as its version is still current. The real
-/// id is:
+/// id, or take an id that a job is about to use.
+///
+/// The id in a request is therefore used only as an idempotency token, called the *mark*. The
+/// version's real id is built from it as shown below. A retried put has the same mark, so it is
+/// recognized by recomputing the id of the key's current version. This works only while that
+/// version is still current.
 ///
 /// ```
-/// | upper half of a new id of this node | 64 bits of SHA-256(account, mark, that upper half) |
+/// upper 64 bits   the upper half of a newly generated id
+/// lower 64 bits   the start of SHA-256(account, mark, upper 64 bits)
 /// ```
 final class UserPuts {
   private final Files files;

@@ -82,6 +82,8 @@ public final class Quotas {
     handlers.add(QuotaOperations.SET_ACCOUNT, this::setAccount);
   }
 
+  /// Returns the usage of the buckets that the caller may read, with warnings for nearly full
+  /// quotas. Both lists are empty while the files of an earlier release are still being counted.
   private BucketUsages list(Caller caller) {
     if (!records.isCountComplete()) {
       return new BucketUsages(List.of(), List.of());
@@ -110,6 +112,8 @@ public final class Quotas {
             .toList());
   }
 
+  /// Whether the caller may see a quota. A bucket's quota requires read permission on the whole
+  /// bucket. An account's quota is visible to that account and to administrators.
   private boolean canSee(Caller caller, QuotaScope scope) {
     return scope
         .bucket()
@@ -217,6 +221,9 @@ public final class Quotas {
     return QuotaScope.of(bucket);
   }
 
+  /// Makes sure that the usage counts include the files stored by earlier releases, which didn't
+  /// track usage. It continues counting them for up to `MAX_COUNTING_TIME`, and fails with BUSY if
+  /// that isn't enough.
   private void requireCounted() {
     long startNanos = clock.nanoTime();
     if (!stored.countWhile(() -> clock.nanoTime() - startNanos < MAX_COUNTING_TIME.toNanos())) {
@@ -230,6 +237,8 @@ public final class Quotas {
     Records.retry(() -> catalog.execute(new CatalogCommand.ChangeRecords(changes.get())));
   }
 
+  /// Returns the limit after a change. An empty `requested` keeps the previous limit, and
+  /// `NO_LIMIT` removes it.
   private static Optional<Long> updatedLimit(Optional<Long> requested, Optional<Long> before) {
     if (requested.orElse(0L) < QuotaOperations.NO_LIMIT) {
       throw MillraceException.invalid("limit: it is negative: use 0 or more, or -1 for none");

@@ -50,7 +50,7 @@ public final class StoredQuotas {
   }
 
   /// Charges a bucket to the quota of the account that created it. Does nothing until the store has
-  /// been upgraded to data format 9.
+  /// been upgraded to data format 9, which is when the usage counting cursor first exists.
   public void recordCreator(BucketName bucket, String account) {
     if (records.cursor().isPresent()) {
       Records.retry(() ->

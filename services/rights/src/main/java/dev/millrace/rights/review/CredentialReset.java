@@ -38,9 +38,10 @@ public record CredentialReset(
     handlers.add(AccessOperations.END_CREDENTIALS, (caller, _) -> run(caller));
   }
 
-  /// Revokes the credentials both before and after rotating the master key. The first pass is
-  /// needed because the rotation can take long. The later ones are needed because a stolen token
-  /// can create new credentials until the rotation ends.
+  /// Revokes the credentials both before and after rotating the master key. The first pass comes
+  /// before the rotation, because the rotation can take a long time. The later passes are needed
+  /// because a stolen token can create new credentials until the rotation ends. They repeat until
+  /// one finds no credentials.
   private EndedCredentials run(Caller caller) {
     Map<String, Long> revokedByKind = new TreeMap<>();
     replaceHomeToken.run();

@@ -6,7 +6,8 @@ import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
 import java.util.Optional;
 
-/// The file or folder in one bucket that an access review examines.
+/// The file or folder in one bucket that an access review examines. Both fields are set for a path
+/// such as `a/b` that has no final `/` and isn't an existing file, because it could mean either.
 ///
 /// @param key the key of a single file, which need not exist
 /// @param folder a prefix that is empty or ends with `/`
@@ -22,7 +23,8 @@ public record ReviewTarget(BucketName bucket, Optional<String> key, Optional<Str
         : new ReviewTarget(scope.bucket(), path, Optional.empty());
   }
 
-  /// Reads `BUCKET[/PATH]`. A path without a final `/` also means a folder, unless it is a file.
+  /// Parses `BUCKET[/PATH]`. A path with a final `/` is a folder, and the key of an existing file
+  /// is that file. Any other path stands for both a file and a folder of that name.
   ///
   /// @throws MillraceException NO_SUCH_BUCKET, INVALID_BUCKET_NAME
   static ReviewTarget parse(String text, Files files) {

@@ -62,7 +62,8 @@ public final class AccessRules implements PolicyRules {
     }
   }
 
-  /// The S3 actions that each permission allows in the other frontends.
+  /// Maps each Millrace permission to the S3 actions that it corresponds to outside the S3
+  /// endpoint. If a policy denies any of these actions, the permission is removed there.
   private static final Map<Right, List<S3Action>> ACTIONS =
       Map.of(
           Right.READ,
@@ -184,10 +185,13 @@ public final class AccessRules implements PolicyRules {
     cache.clear();
   }
 
-  /// Returns the caller with the grants that apply outside S3: adds those that its policies allow,
-  /// and drops each permission that a `Deny` may restrict. An account policy's `Deny` counts if it
-  /// may apply anywhere in the grant's folder, and a bucket policy's if it may apply anywhere in
-  /// the bucket.
+  /// Returns the caller with the grants (permissions on folders) that apply outside the S3
+  /// endpoint, such as in the console.
+  ///
+  /// It first adds the grants that the account's policies allow, within any restriction on the
+  /// caller's credential (`Caller.limit`). It then removes each permission that a `Deny` statement
+  /// may restrict. A `Deny` in an account policy counts if it may apply anywhere in the grant's
+  /// folder. A `Deny` in a bucket policy counts if it may apply anywhere in the bucket.
   @Override
   public Caller withGrantsOutsideS3(Caller caller, AttachedPolicies.OfAccount attached) {
     Policy accountPolicy = Policy.of(attached);
@@ -209,8 +213,9 @@ public final class AccessRules implements PolicyRules {
                 caller.limit().map(it -> it.cut(grant)).orElse(Optional.of(grant)).stream());
   }
 
-  /// Removes the denied permissions from a grant. A shared link can be opened over any transport,
-  /// so a `Deny` for plain HTTP always removes the permission to share.
+  /// Removes the denied permissions from a grant. A share link can be opened over any transport, so
+  /// the permission to share is evaluated as if the caller used plain HTTP
+  /// (`withConfidential(false)`). A `Deny` for plain HTTP therefore always removes it.
   private Grant withoutDenied(Caller caller, Policy accountPolicy, Grant grant) {
     var bucket = new BucketName(grant.bucket());
     ReviewTarget reviewTarget = ReviewTarget.of(new KeyScope(bucket, grant.prefix()));

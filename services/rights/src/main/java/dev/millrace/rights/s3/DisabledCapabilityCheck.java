@@ -13,9 +13,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Rejects S3 requests that need a capability that an administrator has disabled ("withheld"), such
-/// as destroying versions or making files public. This overrides whatever permissions and policies
-/// allow. All rejections are ACCESS_DENIED. Thread-safe.
+/// Rejects S3 requests that need a capability that an administrator has disabled ("withheld") for
+/// the account. This overrides whatever permissions and policies allow. All rejections are
+/// ACCESS_DENIED. Thread-safe.
+///
+/// The capabilities checked here are `DESTROY` (permanently deleting versions), `PUBLIC` (making
+/// files public) and `OWNING` (acting as a bucket's owner, such as by setting policies, ACLs and
+/// locks).
 record DisabledCapabilityCheck(DisabledCapabilities disabledCapabilities) {
   /// An account that may not destroy versions can't grant these actions in a policy, because it
   /// could grant them to itself.
@@ -57,8 +61,9 @@ record DisabledCapabilityCheck(DisabledCapabilities disabledCapabilities) {
     }
   }
 
-  /// Checks a change to a bucket's access rules. Any change to a public policy may expose more, and
-  /// so may lifting a public access block.
+  /// Checks a change to a bucket's access rules. A changed policy needs `DESTROY` if it allows an
+  /// action that can destroy versions. It needs `PUBLIC` if it is public, because any change to a
+  /// public policy may expose more files. Lifting a public access block also needs `PUBLIC`.
   ///
   /// @param usesMinioDialect whether `DeleteObject` in the policy also removes versions
   void checkRuleChange(

@@ -47,7 +47,8 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
   /// The state that imports have left in a bucket, keyed by the bucket's name.
   ///
   /// @param sources the names of the buckets that were imported into it; at most two are recorded
-  /// @param digests each setting's digest from the last time that it was equal on both sides
+  /// @param digests maps each setting to the hash of its value at the last time that Millrace and
+  ///   the source had the same value
   record ImportState(long bucketId, List<String> sources, Map<String, String> digests) {}
 
   private static final Kind<ImportState> KIND =
@@ -75,6 +76,9 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
     handlers.add(ImportOperations.SET_SETTINGS, this::importSettings);
   }
 
+  /// Copies each setting that differs from the source's, and returns the differences, each with the
+  /// reason if it wasn't copied. `request.shared()` means that the bucket also has files that were
+  /// not imported.
   private SettingDifferences importSettings(Caller caller, SettingsImport request) {
     Bucket bucket = access.as(caller).files().objects().bucket(request.bucket());
     ImportState before =
@@ -150,8 +154,13 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
         bucket.settings().objectLock());
   }
 
-  /// Whether the import may switch the bucket to MinIO's dialect. It may not if a policy set in
-  /// Millrace would stop applying to every caller, or if other files would lose their ACL headers.
+  /// Whether the import may switch the bucket to MinIO's dialect. It does so at most once, and only
+  /// after the cluster has been upgraded to support dialects.
+  ///
+  /// If the bucket has a policy, that policy must be the one that was imported. A policy set in
+  /// Millrace would stop applying to signed-in callers in MinIO's dialect. If the bucket has no
+  /// policy, it must hold only imported files, because the switch also changes how ACL headers are
+  /// treated for the other files.
   private boolean maySwitchDialect(
       SettingsImport request, SourceSettings current, Map<String, String> digests) {
     BucketSetting policy = BucketSetting.POLICY;

@@ -35,8 +35,8 @@ final class MinioActions {
   }
 
   /// Returns the actions to look for in a statement of a bucket policy, as MinIO does. In a bucket
-  /// policy, `DeleteObjectVersion` has no effect, and naming `GetObjectVersion` also covers
-  /// `GetObject`.
+  /// policy, `DeleteObjectVersion` has no effect, and a statement that lists `GetObjectVersion`
+  /// also covers `GetObject`.
   static Stream<S3Action> inBucketPolicy(S3Action action, Policy.Statement statement) {
     Policy.Choice listedActions = statement.actions();
     boolean byVersion =

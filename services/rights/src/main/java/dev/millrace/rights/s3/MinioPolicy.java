@@ -54,7 +54,8 @@ final class MinioPolicy {
     this.reportDifference = reportDifference;
   }
 
-  /// Implements [PolicyRules#fromMinio].
+  /// Implements [PolicyRules#fromMinio]. A policy needs at least one statement, so if none is left,
+  /// the result gets an `Allow` that matches no action.
   static String translate(String json, Consumer<String> reportDifference) {
     String text = json.replace("${aws:userid}", Policy.USER_NAME);
     var policy = new MinioPolicy(reportDifference);
@@ -113,6 +114,9 @@ final class MinioPolicy {
         || Stream.of(S3Action.values()).anyMatch(it -> matches(pattern, it));
   }
 
+  /// Translates one statement into as many as three. The first is for actions on buckets, and the
+  /// second for actions on objects. The third is for actions on objects that MinIO authorizes by
+  /// bucket.
   private void add(JsonNode source) {
     boolean allows = source.path("Effect").asText().equals("Allow");
     List<String> unknown =
@@ -156,9 +160,9 @@ final class MinioPolicy {
         effectAndConditions,
         actions.stream().filter(MinioActions::isAuthorizedByObjectName),
         resources.stream().filter(it -> it.matches("(?s).*(\\*.*|/.+)")));
-    // These actions apply to objects here, but MinIO authorizes them by bucket, so the resource
-    // becomes `BUCKET/*`. An Allow skips bucket patterns with a wildcard inside the name, which
-    // could then also match part of a key.
+    // These actions apply to objects in Millrace, but MinIO authorizes them by bucket, so the
+    // resource becomes `BUCKET/*`. An Allow skips bucket patterns that have a wildcard inside the
+    // name, because that wildcard could also match part of a key.
     addStatement(
         effectAndConditions,
         actions.stream()
@@ -188,8 +192,8 @@ final class MinioPolicy {
         || Wildcards.match(pattern, action.policyName().replace("CORS", "Cors"));
   }
 
-  /// Returns a statement's resource patterns without their ARN prefix. Anything that isn't
-  /// understood becomes `*`.
+  /// Returns a statement's resource patterns without their ARN prefix. An unknown field or resource
+  /// is added to `unsupported` and becomes `*`, so that a `Deny` is widened rather than lost.
   private static List<String> resources(JsonNode source, List<String> unsupported) {
     List<String> patterns = new ArrayList<>();
     for (var field : source.properties()) {

@@ -94,6 +94,8 @@ record Policy(List<Statement> statements) {
       return Stream.of(S3Action.values()).filter(this::has);
     }
 
+    /// Whether the statement has an `aws:SecureTransport` condition that no HTTPS request
+    /// satisfies.
     private boolean onlyWithoutHttps() {
       return conditions.stream()
           .anyMatch(it ->
@@ -129,17 +131,18 @@ record Policy(List<Statement> statements) {
     }
   }
 
-  /// The `Deny` statements that may apply to a caller that uses an interface other than S3. The
-  /// HTTPS condition is the only one that can be evaluated there, so all others are assumed to
-  /// hold.
+  /// Returns the `Deny` statements that may apply to a caller that uses an interface other than S3.
+  /// The HTTPS condition is the only one that can be evaluated there, so all others are assumed to
+  /// hold. A *confidential* caller connected over HTTPS or from this machine.
   Stream<Statement> denials(Caller caller) {
     return statements.stream()
         .filter(it -> !it.allows && it.matchesPrincipal(caller))
         .filter(it -> !(caller.confidential() && it.onlyWithoutHttps()));
   }
 
-  /// Whether the resources may match an object at `reviewTarget`. A user name variable is assumed
-  /// to take whichever value gives a match.
+  /// Whether the resources may match an object at `reviewTarget` (a bucket, or a path in it). A
+  /// user name variable is assumed to take whichever value gives a match. A `NotResource` may match
+  /// unless one of its patterns excludes the whole target.
   static boolean mayMatchObjectsAt(Choice resources, ReviewTarget reviewTarget) {
     String name = reviewTarget.bucket() + "/" + reviewTarget.prefix();
     if (resources.negated()) {
@@ -158,8 +161,8 @@ record Policy(List<Statement> statements) {
                     .isPresent());
   }
 
-  /// Whether a pattern matches some text with this prefix. What follows its first `*` does not
-  /// matter.
+  /// Whether a pattern matches some text that starts with `prefix`. That is so if some leading part
+  /// of the pattern matches `prefix` exactly. The part never needs to extend past the first `*`.
   private static boolean matchesUnder(String pattern, String prefix) {
     int star = pattern.indexOf('*');
     return IntStream.rangeClosed(
@@ -277,8 +280,9 @@ record Policy(List<Statement> statements) {
     return new Choice(texts(value, field).stream().map(parse).toList(), negated);
   }
 
-  /// Resolves a principal to an account id. The root of an unknown AWS account matches nobody,
-  /// whereas an unknown user is rejected as a likely mistake.
+  /// Resolves a principal to an account id. The three groups of `PRINCIPAL` are a user's ARN, the
+  /// ARN of an AWS account's root, and a plain name. An unknown root matches nobody, whereas an
+  /// unknown user is rejected as a likely mistake.
   private static String principal(String text, Function<String, Optional<String>> accounts) {
     Matcher name = PRINCIPAL.matcher(text);
     if (!name.matches()) {

@@ -38,18 +38,25 @@ import java.util.stream.Stream;
 /// Updates S3 bucket policies when files are moved or renamed. If a resource pattern in a policy
 /// spells out the old name, it is rewritten: moving `lab/a/` to `lab/b/` turns `lab/a/*` into
 /// `lab/b/*`. Before the move, `plan` warns about the other policies and ACLs that will treat the
-/// files differently afterwards.
+/// files differently afterwards. Thread-safe.
 ///
-/// A pattern is rewritten under the same conditions as an account's grant is moved, and only if the
-/// files stay in their bucket. A pattern that restricts access covers both the old and the new name
-/// until the last file has moved. Thread-safe.
+/// `blockingReason` lists the cases in which a pattern is not rewritten. They are the cases in
+/// which an account's grant doesn't move either, and those in which the policy can't express the
+/// new name.
+///
+/// A pattern that allows access is replaced when the move begins. A pattern that restricts access
+/// covers both the old and the new name until the last file has moved.
 public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts, Audit audit)
     implements MoveParticipant {
 
-  /// A list of patterns in a statement's JSON: its resources, or the prefixes in a condition.
+  /// A list of patterns in a statement's JSON: its resources, or the prefixes in an `s3:prefix`
+  /// condition.
   ///
-  /// @param head the text that precedes the key in each value
-  /// @param restricts whether adding a value reduces access
+  /// @param parent the JSON object that has the list under the name `field`
+  /// @param head the text that precedes the key in each value: the bucket's ARN and a slash for a
+  ///   resource, and nothing for a prefix
+  /// @param restricts whether adding a value reduces access, as in the `Resource` of a `Deny` or
+  ///   the `NotResource` of an `Allow`
   private record Patterns(
       Policy.Statement statement, ObjectNode parent, String field, String head, boolean restricts) {
     List<String> values() {
@@ -165,11 +172,15 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
         : before != after;
   }
 
+  /// Whether a resource pattern may match this file, or any file in this folder.
   private static boolean reaches(String pattern, KeyScope scope) {
     return Policy.mayMatchObjectsAt(
         new Policy.Choice(List.of(pattern), false), ReviewTarget.of(scope));
   }
 
+  /// Returns the rewritten pattern if `value` spells out a name that is being moved. That name is
+  /// the whole key if the pattern has no wildcard, and otherwise the folder in which the first
+  /// wildcard occurs.
   private static Optional<Exact> matchMovedName(
       Move move, BucketName bucket, Patterns patterns, String value) {
     if (!value.startsWith(patterns.head())) {
@@ -191,6 +202,8 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
     return text.replaceFirst("(?s)([*?]|\\$\\{).*", "");
   }
 
+  /// Returns the reason, for the user, why a pattern must stay with the old name. Returns empty if
+  /// it can be rewritten.
   private Optional<String> blockingReason(Move move, Patterns patterns, Exact exact) {
     KeyScope to = exact.to();
     Set<Right> needed = EnumSet.of(Right.READ, Right.WRITE, Right.DELETE);

@@ -39,9 +39,10 @@ final class S3Authorization {
 
   /// The constraints on a decision other than the bucket's rules.
   ///
-  /// @param keyPolicy [Caller#policy], parsed
+  /// @param keyPolicy the parsed policy of the caller's access key ([Caller#policy])
   /// @param accountPolicy the combined policies of the account and its groups
-  /// @param publicAccessOff called only if the outcome depends on a policy or an ACL
+  /// @param publicAccessOff whether public access is turned off. It is called only if the outcome
+  ///   depends on a policy or an ACL
   record Bounds(
       Optional<Policy> keyPolicy, Policy accountPolicy, BooleanSupplier publicAccessOff) {}
 
@@ -112,8 +113,9 @@ final class S3Authorization {
         .orElse(true);
   }
 
-  /// Whether the attempt is within the limit of the caller's key. The caller's grants always are,
-  /// but access from policies and ACLs may not be.
+  /// Whether the attempt is within the limit of the caller's access key. The limit has already been
+  /// applied to the caller's own permissions, so this check is needed only for access that comes
+  /// from a policy or an ACL.
   private boolean withinKeyLimit() {
     return caller
         .limit()

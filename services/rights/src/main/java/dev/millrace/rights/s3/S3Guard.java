@@ -53,6 +53,11 @@ import org.jspecify.annotations.Nullable;
 /// [S3Permit]: a view of the store that allows only that action. Each bucket has a *dialect*, which
 /// says whether its policy is interpreted as AWS or as MinIO would.
 ///
+/// `S3Authorization` makes the decision. Its verdict `ALLOWED_IN_PART` applies to listings, and
+/// means that only the keys covered by the caller's own permissions may be shown. A caller's
+/// `limit` and `policy` are restrictions on the access key that it used. `Caller.HOME` is an
+/// administrator, and is used here for lookups that must not be subject to permission checks.
+///
 /// A request that the caller's permissions or a policy allows needs no catalog query. Thread-safe.
 /// See decision 63.
 public final class S3Guard implements S3Access {
@@ -280,8 +285,9 @@ public final class S3Guard implements S3Access {
     return uncheckedBackend(caller);
   }
 
-  /// Any account may create a bucket, except that an account imported from MinIO needs a policy
-  /// that allows it.
+  /// Whether the policies of the caller's access key and account allow an action on a bucket that
+  /// doesn't exist yet. Normally it is enough that neither forbids it. An account imported from
+  /// MinIO also needs an account policy that explicitly allows it.
   private boolean policiesAllowForNewBucket(Caller caller, Attempt attempt) {
     S3Authorization authorization = authorization(caller, attempt, NO_RULES);
     return authorization.allowedByKeyPolicy()
@@ -346,9 +352,10 @@ public final class S3Guard implements S3Access {
   }
 
   /// Whether a denied attempt can be authorized as an ordinary `GetObject` instead. This applies in
-  /// two cases: reading the tags of a copy's source when the bucket has the MinIO dialect or the
-  /// account has policies, and reading the version with the id `null` while it is the current
-  /// version.
+  /// two cases:
+  /// - The attempt reads the tags of a copy request's source, and either the bucket has the MinIO
+  ///   dialect or the account has policies.
+  /// - The attempt reads the version with the id `null`, and that is the key's current version.
   private boolean isPlainRead(Caller caller, Attempt attempt) {
     return switch (attempt.action()) {
       case GET_OBJECT_TAGGING, GET_OBJECT_VERSION_TAGGING ->
@@ -396,8 +403,8 @@ public final class S3Guard implements S3Access {
         () -> access.as(Caller.HOME).files().stat(ref));
   }
 
-  /// Returns the error for a denied attempt. Only a caller who may list a key is told that it
-  /// doesn't exist.
+  /// Returns the error for a denied attempt. This is normally "access denied". A read of a missing
+  /// object gets "no such key" instead, but only if the caller may list that key.
   private MillraceException refusal(Caller caller, Attempt attempt) {
     if (attempt.action() == S3Action.GET_OBJECT) {
       var listing =

@@ -6,9 +6,10 @@ import dev.millrace.records.Kind;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The catalog records of which jobs used unverified output from which volunteers (PCs that run
-/// tasks without joining the cluster). They are used to find the affected results if a volunteer is
-/// suspended. They outlive a volunteer's token, and are deleted after their job's record.
+/// The catalog records that say which jobs used unverified output from which volunteers (PCs that
+/// run tasks without joining the cluster). They are used to find the affected results if a
+/// volunteer is suspended. They are kept when a volunteer's token is revoked, and are deleted only
+/// after the job's own record has been deleted.
 final class UncheckedJobs {
   /// The volunteers whose task results a job used without verifying them, stored under the job's
   /// id.

@@ -217,7 +217,9 @@ public final class UnverifiedResultSearch {
     return "the suspended volunteer '" + search.name + "'";
   }
 
-  /// Indexes one page of the jobs that didn't record their volunteers.
+  /// Indexes one page of the jobs from release 0.2, which didn't record their volunteers. Any such
+  /// job that used unverified output, and ended after this volunteer was added, is indexed as
+  /// possibly having used this volunteer.
   ///
   /// @return whether it was the last page
   private boolean indexOlderJobs(Row<History> row, Search search) {

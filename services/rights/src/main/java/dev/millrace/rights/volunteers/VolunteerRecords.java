@@ -239,7 +239,8 @@ public final class VolunteerRecords implements VolunteerLedger {
         id, new History(token.key(), token.value().createdMillis(), true, indexed));
   }
 
-  /// The reputations of all volunteers whose tokens are valid.
+  /// Returns the reputations of all volunteers whose tokens are valid. Recording an empty list of
+  /// verdicts only reads them.
   public Map<VolunteerId, VolunteerReputation> reputations() {
     return record(List.of());
   }

@@ -18,12 +18,17 @@ import java.util.function.Supplier;
 /// entries on the tables, in order. A command that has an id is executed only once. Not
 /// thread-safe.
 ///
-/// Each command is decided (checked, and turned into a list of changes) against the state left by
-/// the preceding commands, including those in the same entry ([Overlay]). A refused command changes
-/// nothing, except for the counter of commands from a balancer that is no longer the primary. The
-/// entry's changes and its index are then written atomically. Execution is deterministic: the same
-/// entries on the same tables produce byte-identical tables and results, on every node and every
-/// time.
+/// Each command is first *decided*: it is checked, and turned into a list of changes. An [Overlay]
+/// buffers the changes, so that each command sees the effects of earlier ones in the same entry.
+/// The entry's changes and its index are then written atomically.
+///
+/// A refused command changes nothing. The one exception is a command from a balancer that is no
+/// longer the primary, which increments a counter.
+///
+/// Execution is deterministic: the same entries on the same tables produce byte-identical tables
+/// and results, on every node and every time. So that old entries replay unchanged, each entry has
+/// a *feature format* (the version of the stored data). A test such as `format >=
+/// FeatureFormat.INDEXES` applies newer behaviour only to entries of that format or later.
 public final class CatalogCore {
   private final CatalogTables tables;
 
@@ -110,7 +115,8 @@ public final class CatalogCore {
     return outcomes;
   }
 
-  /// Returns the time at which an entry is executed, and records it in the tables.
+  /// Returns the time at which an entry is executed, and records it in the tables. If the time goes
+  /// back because a clock was corrected, the highest time so far is kept in `PEAK_TIME`.
   private static EntryTime recordEntryTime(EntryCodec.Entry entry, Overlay overlay) {
     if (entry.format() < FeatureFormat.TIME) {
       return entry.time();
@@ -163,8 +169,9 @@ public final class CatalogCore {
     return time.explainLockRefusal(outcome);
   }
 
-  /// Whether a command restores an old version. A restore is exempt from quotas, because otherwise
-  /// only destroying files or old versions could free space for it.
+  /// Whether a command restores an old version of a file. A copy counts as a restore if it copies a
+  /// version onto its own key, without new file attributes. A restore is exempt from quotas,
+  /// because otherwise the user could make space for it only by destroying files or old versions.
   private static boolean restoresOldVersion(CatalogCommand<?> command) {
     return switch (command) {
       case CatalogCommand.WithRecords<?> with -> restoresOldVersion(with.command());
@@ -191,7 +198,7 @@ public final class CatalogCore {
   }
 
   /// Runs a decision, and turns its result or user error into an outcome. Other errors are
-  /// rethrown.
+  /// rethrown. So is `HOME_VERSION`, which means that the data was written by a newer release.
   static Outcome outcome(Supplier<Object> decision) {
     try {
       return new Outcome.Executed(decision.get());

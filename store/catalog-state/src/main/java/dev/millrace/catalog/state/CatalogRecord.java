@@ -28,8 +28,8 @@ sealed interface CatalogRecord {
 
   record BucketRemoved(Bucket bucket) implements CatalogRecord {}
 
-  /// The usage totals for quotas are extended to cover the next batch of versions that were stored
-  /// before usage was counted.
+  /// Extends the usage totals for quotas by one more batch of old versions, which were stored
+  /// before usage counting began.
   record UsageCounted() implements CatalogRecord {}
 
   /// A version is added as the newest of its key, and its chunks each gain a reference.
@@ -77,7 +77,8 @@ sealed interface CatalogRecord {
   /// An ended job is removed, along with the rows that refer to it.
   record JobForgotten(Job job) implements CatalogRecord {}
 
-  /// A new job reads these versions, which keeps the records of the jobs that produced them alive.
+  /// A new job reads these versions. This keeps the records of the jobs that produced the versions
+  /// from expiring.
   record SourcesRead(JobId id, List<SourceRecords.Source> sources) implements CatalogRecord {}
 
   /// A job's attempt history is removed, together with the parts of its result that later jobs

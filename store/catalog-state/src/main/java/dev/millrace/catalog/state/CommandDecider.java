@@ -36,6 +36,10 @@ import java.util.Set;
 /// Decides the effect of a catalog command without changing the tables. It either returns a result
 /// and adds the changes to make as `CatalogRecord`s, or refuses the command. The same command on
 /// the same tables always has the same outcome. [JobDecider] handles the commands for jobs.
+///
+/// `bucket.settings().replaces()` is true while a bucket's S3 versioning is off or suspended. A new
+/// version or delete marker then becomes its key's *null version*, and replaces the previous null
+/// version.
 final class CommandDecider {
   private final Rows rows;
   private final long timeMillis;
@@ -238,8 +242,8 @@ final class CommandDecider {
         added.add(file.key());
       }
     }
-    // Remove the replaced versions last, because a new version may refer to the chunks of a version
-    // that another new one replaces.
+    // Remove the replaced versions only after adding all the new ones, because one new version may
+    // share chunks with the version that another replaces.
     added.forEach(key -> replaceNullVersion(bucket, key));
   }
 
@@ -271,10 +275,10 @@ final class CommandDecider {
     records.add(new CatalogRecord.VersionAdded(bucket.id(), version));
   }
 
-  /// Removes the key's null version (the one written while S3 versioning is off or suspended),
-  /// which a new version or delete marker replaces. Call this after adding the new one, so that the
-  /// reference count of shared chunks never drops to zero. No lock check is needed, because a
-  /// bucket with object lock never replaces versions.
+  /// Removes the key's null version, if the bucket's settings make a new version or delete marker
+  /// replace it. Call this after adding the new one, so that the reference count of shared chunks
+  /// never drops to zero. No lock check is needed, because a bucket with object lock never replaces
+  /// versions.
   private void replaceNullVersion(Bucket bucket, ObjectKey key) {
     if (bucket.settings().replaces()) {
       rows.nullVersion(bucket, key)
@@ -324,10 +328,13 @@ final class CommandDecider {
         "version " + id + " for " + bucket + "/" + key + ": another has this id: make a new id");
   }
 
-  /// Rejects references to chunks whose bytes may already be gone: those that are garbage, those in
-  /// a lost volume, and those that were condemned (marked for deletion while nothing referred to
-  /// them). Old condemnation marks are eventually dropped, so this also rejects uncommitted chunks
-  /// that are old enough to have lost such a mark.
+  /// Rejects references to chunks whose bytes may already be gone: chunks that are garbage, are in
+  /// a lost volume, or were *condemned* (marked for deletion while nothing referred to them).
+  ///
+  /// Condemnation marks are dropped after a while. The counter `PARDON` is the time before which
+  /// they may have been dropped. If the writer leased its volume before that time, its chunks may
+  /// have been condemned without leaving a trace, so any of them that nothing refers to yet is
+  /// rejected too.
   void requireChunksAvailable(Manifest manifest) {
     boolean tooOld =
         manifest.leasedMillis().isPresent()

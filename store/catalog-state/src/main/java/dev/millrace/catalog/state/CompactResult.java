@@ -21,8 +21,8 @@ import dev.millrace.model.catalog.PublishStep;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The part of a command's result that can't be recovered from the command or the tables. It is
-/// enough to reproduce the result when the command is resent.
+/// The part of a command's result that can't be recovered from the command or the tables. If a
+/// command that has already been executed is sent again, this is enough to reproduce its result.
 ///
 /// @param number the id or sequence number assigned to what the command created, or a count; 0 if
 ///   there is none
@@ -39,11 +39,12 @@ record CompactResult(long number, long millis) {
     };
   }
 
-  /// Reconstructs the command's result. A volume, a job, or a version whose content isn't in the
-  /// command is returned in its current state.
+  /// Reconstructs the command's result. Some results are read from the tables, and so show the
+  /// current state instead of the original one. These are volumes, jobs, and versions whose content
+  /// isn't in the command.
   ///
   /// @throws dev.millrace.base.MillraceException NO_SUCH_BUCKET, NO_SUCH_VERSION or NO_SUCH_JOB if
-  ///   it has been removed since
+  ///   the result has been removed since
   Object of(CatalogCommand<?> command, Rows rows) {
     return switch (command) {
       case CatalogCommand.Fenced<?> fenced -> of(fenced.command(), rows);
@@ -134,8 +135,8 @@ record CompactResult(long number, long millis) {
     };
   }
 
-  /// Reconstructs the result of a commit. If an earlier command stored other bytes under the same
-  /// version id, that version was the result.
+  /// Reconstructs the result of a commit. If the version id already existed with other content, the
+  /// commit stored nothing and returned the existing version, so that version is returned again.
   private StoredVersion committed(CatalogCommand.CommitVersion commit, Rows rows) {
     return rows.stored(ObjectRefs.of(commit.bucket(), commit.key(), commit.id()))
         .filter(existing ->

@@ -60,9 +60,13 @@ final class GapRows {
         });
   }
 
-  /// Finds the next newer version of the same key. A cursor only moves from newer to older
-  /// versions, and a history can be long, so this bisects the sequence numbers. It alternates with
-  /// a probe just below the best match so far, which ends the search quickly in a short history.
+  /// Finds the next newer version of the same key.
+  ///
+  /// A cursor only moves from newer to older versions, and a history can be long, so this is a
+  /// binary search over sequence numbers. Seeking to a number finds the newest version at or below
+  /// that number, and `best` is the oldest version found so far that is newer than the removed one.
+  /// Every other step probes just below `best` instead of halving the range, which ends the search
+  /// quickly in a short history.
   private static Optional<ListingRow> successor(Rows rows, long bucketId, ObjectVersion removed) {
     byte[] key = removed.key().utf8();
     Optional<ListingRow> current =

@@ -25,6 +25,10 @@ import java.util.Optional;
 /// behalf of [ObjectRules]. Each imported version records its origin, including whether it has been
 /// changed (amended) in Millrace since. An import never overwrites such changes.
 ///
+/// An `ImportOrder` describes the version at the source, and specifies which version must currently
+/// be the key's newest. A key's *null version* is the one that was written while S3 versioning was
+/// off or suspended. A key has at most one, so importing a null version replaces the existing one.
+///
 /// @param lockMillis the time against which object locks are checked
 record ImportRules(ObjectState state, long lockMillis) {
   Object decide(ObjectCommand.Import<?> command) {

@@ -43,8 +43,12 @@ import java.util.Set;
 /// [CommandDecider], it doesn't change the tables: it validates a command, and appends the changes
 /// to `records`, which are applied afterwards.
 ///
-/// Every master must reach the same result, including masters of an older release. The `keep…`
-/// flags therefore turn on each newer field only if the log entry's storage format has it.
+/// While a job runs, it holds references to the chunks of its inputs and of its task results, so
+/// that they aren't freed. A `JobReleased` record drops all of these references.
+///
+/// Every master must reach the same result, including masters of an older release. Each boolean
+/// field, such as `keepNotes`, therefore turns on a newer feature only if the log entry's storage
+/// format has it.
 final class JobDecider {
   private final CommandDecider decider;
   private final Rows rows;
@@ -55,7 +59,10 @@ final class JobDecider {
   private final boolean dropSessionKeys;
   private final boolean keepSources;
   private final boolean keepNotes;
+
+  /// Whether the records of a job's sources include the fields that were added in format 11.
   private final boolean keepMarks;
+
   private final boolean keepSandbox;
   private final boolean keepOverwrite;
   private final boolean keepErrorInfo;
@@ -80,6 +87,9 @@ final class JobDecider {
     this.records = records;
   }
 
+  /// Stores a new job, or returns the existing one if the command is a repeat. `takeOver` holds the
+  /// task results that the job inherits from an earlier job, so that those tasks need not run
+  /// again.
   Job accept(CatalogCommand.AcceptJob accept) {
     Optional<Job> existing = rows.job(accept.id());
     if (existing.isPresent()) {
@@ -113,7 +123,7 @@ final class JobDecider {
       sources.add(SourceRecords.Source.of(input));
     }
     if (spec.program().isStep()) {
-      sources.clear(); // Its input is a guess. The commit records what the step really opened.
+      sources.clear(); // A workflow step's input is a guess. Its commit records the real ones.
     }
     if (keepSources) {
       for (ObjectRef ref : SourceRecords.furtherFiles(accept.spec().program())) {
@@ -167,6 +177,8 @@ final class JobDecider {
                 && existing.containsAll(RecordApplier.chunks(result.output())));
   }
 
+  /// Returns the version of a job input. It fails if the version is encrypted with a
+  /// customer-provided key, because a job has no such key.
   private StoredVersion input(ObjectRef ref) {
     try {
       StoredVersion input = decider.requireStoredVersion(ref);
@@ -198,7 +210,7 @@ final class JobDecider {
       records.add(new CatalogRecord.JobSet(job.running()));
     }
     recordHistory(job, command.history());
-    // Offers the chunks of the ignored results for deletion. This comes last, after all of this
+    // Offer the chunks of the ignored results for deletion. This must come last, after all of this
     // command's chunk references have been counted.
     records.add(new CatalogRecord.ChunksOffered(unusedChunks));
     return Done.DONE;
@@ -245,13 +257,15 @@ final class JobDecider {
     return version;
   }
 
-  /// Removes the session key from a published job's row, so that no copy of it remains in the
-  /// catalog after the master key is rotated or the result is deleted.
+  /// Removes the session key, which encrypted the job's output, from a published job's row.
+  /// Otherwise a copy of the key would remain in the catalog after the master key is rotated or the
+  /// result is deleted.
   private Job published(Job job) {
     return dropSessionKeys ? job.withoutSessionKey() : job;
   }
 
-  /// Records a job's result for reuse, if the job was accepted with a result key.
+  /// Records a job's result so that later jobs can reuse it. This requires a result key, the hash
+  /// by which those jobs look the result up. A job that was accepted without one isn't recorded.
   private void recordResultForReuse(Job job, List<NodeId> nodes, RecordedResult.Location location) {
     Optional<Sha256> key = job.provenance().flatMap(Provenance::result);
     if (key.isPresent()) {
@@ -263,8 +277,9 @@ final class JobDecider {
     }
   }
 
-  /// Creates a finished job from a recorded result. It reads neither the inputs nor the job that
-  /// computed the result.
+  /// Creates a finished job from the recorded result of an earlier job. It reads neither the inputs
+  /// nor the job that computed the result. Returns empty if the result isn't recorded, or if its
+  /// files no longer exist.
   Optional<Job> reuse(CatalogCommand.ReuseResult reuse, Optional<Overwrite> policy) {
     Optional<Job> existing = rows.job(reuse.id());
     if (existing.isPresent()) {
@@ -445,6 +460,8 @@ final class JobDecider {
         && publish.files().stream().allMatch(file -> file.key().value().startsWith(below));
   }
 
+  /// Ends a job as failed or cancelled. A failed job may keep its task results for a retry.
+  /// Cancelling such a job releases those results, but leaves its state as failed.
   Job end(CatalogCommand.EndJob end) {
     Job job = rows.requireJob(end.id());
     boolean cancelsFailedJob = job.state() == JobState.FAILED && end.state() == JobState.CANCELLED;
@@ -473,6 +490,9 @@ final class JobDecider {
     return keepErrorInfo ? job : job.withoutErrorInfo();
   }
 
+  /// Puts a failed job back into the running state, with the task results that it kept. Its history
+  /// is *forgiven*: attempts that were suspected of crashing a worker no longer count against their
+  /// tasks.
   Job retry(CatalogCommand.RetryJob retry) {
     Job job = rows.requireJob(retry.id());
     if (job.state() != JobState.FAILED) {

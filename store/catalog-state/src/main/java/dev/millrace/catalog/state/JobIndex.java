@@ -17,25 +17,31 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// An index that counts jobs, and finds jobs by owner or state without scanning them all. It also
-/// lists unused jobs, which have no *descendant*: no version that the job produced, and no other
-/// job that reused or read its result. See decision 81.
+/// An index that counts jobs, and finds jobs by owner or state without scanning them all. See
+/// decision 81.
 ///
-/// Its rows are in [Table#META], under `job-index/`. A scope is either all jobs or those of one
-/// owner. Ids are complemented, so the newest job comes first.
+/// It also lists the jobs that may be unused. A job is in use while it has a *descendant*: a stored
+/// file version that the job produced, or another job that reused or read its result.
+///
+/// The rows are in [Table#META], under `job-index/`. A *scope* is either all jobs or the jobs of
+/// one owner. Job ids are stored with their bits inverted, so that the newest job sorts first.
 ///
 /// ```
-/// | c | scope |        the counts by state
-/// | a | scope | id |   each job, only in the scope of its owner
-/// | o | scope | id |   each job that has not ended
-/// | u | id |           each ended job that has no descendant, and some that have lost one
-/// | through |          the id of the oldest job that is covered; empty when all are
-///
-/// scope: | 00 | or | 01 | length 4 | id of the owner |
+/// | c | scope |        the number of jobs in each state
+/// | a | scope | id |   one row for each job that has an owner, in that owner's scope
+/// | o | scope | id |   one row for each job that has not ended
+/// | u | id |           one row for each job that may be unused
+/// | through |          the id of the oldest indexed job; empty once all jobs are indexed
 /// ```
+///
+/// The scope of all jobs is the byte 00. An owner's scope is the byte 01, the length of the owner's
+/// id in 4 bytes, and that id.
+///
+/// Every ended job without a descendant has a `u` row. A job also gets one whenever it loses a
+/// descendant, even if it still has others, so a reader must check again.
 ///
 /// Jobs from before storage format 9 are added in batches, newest first, so a new job is always
-/// covered. The index isn't used for queries until it covers all jobs.
+/// indexed. The index isn't used for queries until it includes all jobs.
 final class JobIndex {
   /// The maximum number of older jobs indexed in one batch, because a batch delays the commands
   /// after it.
@@ -89,7 +95,8 @@ final class JobIndex {
     }
   }
 
-  /// Records that a job has gained a descendant, and so is in use.
+  /// Removes a job from the list of jobs that may be unused. This is called when the job gains a
+  /// descendant, and also by `remove`, which deletes all of a job's index rows.
   static void markUsed(Overlay tables, JobId id) {
     byte[] key = Keys.join(UNUSED, Keys.job(id));
     if (tables.get(Table.META, key) != null) {
@@ -214,7 +221,8 @@ final class JobIndex {
           break;
         }
         byte[] key = cursor.key();
-        // A version may refer to a producing job that isn't in the catalog.
+        // The job may be missing, because a version may refer to a producing job that isn't in the
+        // catalog.
         byte[] row = view.get(Table.JOBS, Arrays.copyOfRange(key, prefix.length, key.length));
         if (row != null && !Queries.addJob(page, row)) {
           return page.full();

@@ -17,24 +17,27 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Builds and parses the binary keys of the catalog's rows. [Table] describes what each table
-/// holds. In the layouts below, the numbers are sizes in bytes, and complemented values sort newest
-/// first.
+/// holds. In the layouts below, the numbers are sizes in bytes. `~` marks a value whose bits are
+/// inverted, so that the newest sorts first.
 ///
 /// ```
 /// objects, deleted   | bucket id 8 | key ... |
-/// versions           | bucket id 8 | key ... | 00 | complement of sequence 8 |
-/// version_ids        | id 16 |                         and for an imported version also
-///                    | zeros 8 | alias 16 | its key in versions ... |
-/// jobs, tasks, held  | complement of job id 16 | number 4, not for jobs |
-///                      where a task's number is stage 1, task 3, and a held input's its position
-/// descendants        | complement of job id 16 | id of a version or job 16 |
-/// kin                | key of the kin 32 | complement of job id 16 |
-/// condemned          | 00 | chunk 16 |                with the time as its value, and
-///                    | 01 | time 8 | chunk 16 |       without one
+/// versions           | bucket id 8 | key ... | 00 | ~sequence 8 |
+/// version_ids        | version id 16 |
+///                    | zeros 8 | alias 16 | row key in versions ... |
+/// jobs               | ~job id 16 |
+/// tasks              | ~job id 16 | stage 1 | task 3 |
+/// held               | ~job id 16 | position of the input 4 |
+/// descendants        | ~job id 16 | id of a version or job 16 |
+/// kin                | kin hash 32 | ~job id 16 |
+/// condemned          | 00 | chunk 16 |
+///                    | 01 | time 8 | chunk 16 |
 /// ```
 ///
-/// An *alias* is the id that an imported version had at its source. *Kin* are jobs that can reuse
-/// parts of each other's results. A *condemned* chunk must never be referenced again.
+/// An imported version has a second row in `version_ids`, under its *alias*, which is the id that
+/// it had at its source. *Kin* are jobs that can reuse parts of each other's results, and they
+/// share a hash. A *condemned* chunk must never be referenced again. It has two rows: the first has
+/// the time at which it was condemned as its value, and the second has no value.
 ///
 /// Object keys contain no NUL byte, so versions sort in the order of their keys: every version of
 /// `a` comes before every version of `a!`.

@@ -19,16 +19,18 @@ import java.util.Objects;
 import java.util.Optional;
 
 /// Builds one page of a listing by seeking, so that the cost depends on what is returned rather
-/// than on what is stored. All keys under one common prefix cost a single seek.
+/// than on what is stored. All keys under one common prefix (a folder) cost a single seek.
 ///
-/// A listing of current versions scans `objects`, whose rows contain everything that it shows. A
-/// listing of all versions scans `versions`, and reads only the front of each row. A listing as of
-/// an earlier position also scans `versions`, and takes each key's newest version that isn't later
-/// than that position.
+/// A listing of current versions scans the `objects` table, whose rows contain everything that it
+/// shows. A listing of all versions scans the `versions` table, and reads only the front of each
+/// row. A listing can also show the bucket as it was at an earlier position in the catalog's commit
+/// order (`asOf`). It then scans `versions` too, and takes each key's newest version that isn't
+/// later than that position.
 ///
-/// The bucket may change between pages. A key that exists throughout is listed exactly once. If the
-/// version at which a page of all versions ended is destroyed, the next page restarts at the
-/// beginning of its key. Nothing is missed, but versions of that one key may be listed twice.
+/// The bucket may change between pages. A key that exists throughout is listed exactly once. In a
+/// listing of all versions, the last version of a page may be destroyed before the next page is
+/// read. The next page then restarts at the newest version of that key. Nothing is missed, but
+/// versions of that one key may be listed twice.
 final class Listing {
   /// How many rows under a common prefix are stepped over before seeking instead. A seek costs
   /// about as much as twenty steps.
@@ -172,7 +174,7 @@ final class Listing {
       }
     }
     byte[] next = Keys.afterPrefix(common);
-    // A common prefix begins with the bucket's id, which is not all ones.
+    // The prefix begins with the bucket's id, which is never all ones, so `next` isn't null.
     cursor.seek(Objects.requireNonNull(next));
   }
 

@@ -29,13 +29,20 @@ import java.util.Set;
 /// Validates an [ObjectCommand.Move], and produces its changes to the catalog. A key is moved
 /// either *whole*, with all its versions, or by copying its current version and leaving a delete
 /// marker. All keys are checked before the first change is made, so a rejected move changes
-/// nothing. See decision 137.
+/// nothing: each `prepare` method checks one key, and returns the action that moves it. See
+/// decision 137.
+///
+/// In a whole move, the moved versions become the newest versions at the destination. There is one
+/// exception. If the source file is deleted and the destination has a live file, the destination's
+/// own versions are put back on top, so that its file stays current.
 final class MoveRules {
   private final ObjectState state;
   private final long lockCheckMillis;
   private final Bucket source;
   private final Bucket target;
   private final List<KeyMove> keys;
+
+  /// How many more versions this command may move before it exceeds its limit.
   private int versionsLeft = ObjectCommand.Move.VERSIONS;
 
   MoveRules(ObjectState state, long lockCheckMillis, ObjectCommand.Move command) {
@@ -117,8 +124,9 @@ final class MoveRules {
     List<ObjectVersion> versionsToKeepOnTop =
         !isLiveFile && file.isPresent() ? history(target, key.to()) : List.of();
     // A key has at most one null version (one written without versioning). A moved version can
-    // therefore stay null only if the destination has no null version, and won't get one. It would
-    // get one if the replaced file's delete marker were stored as the null version.
+    // therefore remain the null version only if the destination has none and won't get one. The
+    // destination gets one if this move replaces a file in a bucket that stores new delete markers
+    // as the null version.
     boolean mayBeNull =
         atDestination
                 .flatMap(_ -> state.find(target, key.to(), Optional.of(VersionId.NULL)))

@@ -176,7 +176,8 @@ public final class Queries {
   }
 
   /// Returns a job with the parts of its result that a similar job can reuse, or empty if the
-  /// version that holds those parts no longer exists.
+  /// version that holds those parts no longer exists. That version is the job's result, unless
+  /// `parts.apart()` specifies a separate one.
   private Optional<CatalogQuery.ReusableJob> reusableJobs(JobId id) {
     Job job = rows.requireJob(id).withoutInputs();
     AnswerParts parts = rows.reusableParts(id).orElseThrow();

@@ -37,6 +37,16 @@ import java.util.stream.Stream;
 /// is the only code that applies them, and behaves identically on a leader, on a follower and after
 /// a restart.
 ///
+/// The code uses these terms:
+/// - A *condemned* chunk must never be referenced again. Its mark expires after a while, and the
+///   `PARDON` counter is the time before which marks may have been dropped.
+/// - A *descendant* of a job is a file version that the job produced, or another job that reused or
+///   read its result. A job's record is kept while it has any.
+/// - A job's *sources* are the stored files that it read, and a source's *producer* is the job that
+///   wrote it.
+/// - A job's *parts* describe which parts of its result a later job can reuse. Jobs that can reuse
+///   each other's parts have the same *kin* digest.
+///
 /// It maintains these invariants between the tables, which are described in `Table`:
 ///
 /// - For each key that has a version, `objects` and `deleted` together have exactly one row, which
@@ -86,7 +96,7 @@ final class RecordApplier {
       case CatalogRecord.VersionRemoved(long bucketId, ObjectVersion version) ->
           usage.count(bucketId, version, false, () -> remove(bucketId, version));
       case CatalogRecord.VersionMoved moved -> move(moved);
-      case CatalogRecord.MoveAnnounced _ -> {} // FeedRows writes it.
+      case CatalogRecord.MoveAnnounced _ -> {} // Only the change feed records this; see FeedRows.
       case CatalogRecord.VersionChanged changed ->
           tables.put(
               Table.VERSIONS,
@@ -199,7 +209,7 @@ final class RecordApplier {
   }
 
   /// Records that a version or a job derives from the job `ancestor`, whose record must therefore
-  /// be kept.
+  /// be kept. The ancestor is also removed from the index of jobs that may be unused.
   private void addDescendant(JobId ancestor, Id128 descendant) {
     tables.put(Table.DESCENDANTS, Keys.descendant(ancestor, descendant), NO_BYTES);
     JobIndex.markUsed(tables, ancestor);
@@ -218,8 +228,9 @@ final class RecordApplier {
         });
   }
 
-  /// Adds the next batch of jobs from before data format 9 to the job index. It also records each
-  /// job's sources (the stored files that it read) that still exist.
+  /// Adds the next batch of older jobs to the job index. These are the jobs that were created
+  /// before data format 9. For each of them, it also records those of its sources (the stored files
+  /// that it read) that still exist.
   void indexJobs() {
     for (Job job : JobIndex.indexNextBatch(tables)) {
       keepSources(
@@ -239,8 +250,9 @@ final class RecordApplier {
     producers(sources).forEach(job -> addDescendant(job, id.value()));
   }
 
-  /// If a change adds sources (files that were read) to an existing job, keeps the records of the
-  /// jobs that produced those files, as `keepSources` does for the original sources.
+  /// Handles a record change that adds sources to an existing job. The job becomes a descendant of
+  /// each job that produced one of those files, so that their records are kept. `keepSources` does
+  /// the same for a job's original sources.
   private void keepProducers(RecordChange change) {
     if (tracksAddedSources
         && change.kind().equals(SourceRecords.OF_JOB)
@@ -308,7 +320,8 @@ final class RecordApplier {
     byte[] prefix = Keys.versions(bucketId, utf8);
     try (CatalogView.RowCursor versions = tables.range(Table.VERSIONS, prefix)) {
       if (versions.valid()) {
-        // The row's bytes don't include the bucket's name, so any name will do for copying them.
+        // Decoding requires a bucket name, but the row written from the result doesn't include it,
+        // so any name will do.
         setCurrent(bucketId, utf8, RowCodec.version(BucketName.CATALOG, key, versions.value()));
       } else {
         byte[] objectKey = Keys.object(bucketId, utf8);
@@ -322,13 +335,16 @@ final class RecordApplier {
     byte[] key = Keys.task(recorded.id(), recorded.result().id());
     byte[] replaced = tables.get(Table.TASKS, key);
     tables.put(Table.TASKS, key, RowCodec.write(recorded.result()));
-    // Add the new references first, so that the chunks of a resent result never drop to zero.
+    // Add the new references before removing the old ones, so that the reference counts of a resent
+    // result's chunks never drop to zero.
     chunks(recorded.result().output()).forEach(this::addReference);
     if (replaced != null) {
       chunks(RowCodec.task(replaced).output()).forEach(this::removeReference);
     }
   }
 
+  /// Deletes a job's task results and its holds on its inputs, and releases their references to
+  /// chunks.
   private void release(CatalogRecord.JobReleased released) {
     byte[] prefix = Keys.job(released.id());
     List<byte[]> taskKeys = new ArrayList<>();

@@ -51,8 +51,8 @@ final class Rows {
     /// The highest value that [#TIME] had before it went back because the clock was corrected.
     PEAK_TIME,
     SESSION,
-    /// A condemned chunk is one that must never be referenced again. Its mark is dropped after a
-    /// while, and this counter is the time before which marks may have been dropped.
+    /// The time before which the marks of condemned chunks may have been dropped. A condemned chunk
+    /// is one that must never be referenced again, and its mark is kept only for a limited time.
     PARDON,
     STALE_COMMANDS,
     /// The last revision assigned to a `StoredRecord`.
@@ -138,8 +138,8 @@ final class Rows {
     return value == null ? 0 : Keys.number(value);
   }
 
-  /// Returns an id that sorts after those of all versions and jobs, and after any id created before
-  /// the last entry.
+  /// Returns an id that is at least as high as those of all versions and jobs, and as any id
+  /// created up to the time of the last log entry. Ids are ordered by time.
   Id128 lastId() {
     Id128 last = IdSource.lastOf(counterValue(Counter.TIME));
     try (CatalogView.RowCursor jobs = view.rows(Table.JOBS)) {
@@ -150,8 +150,9 @@ final class Rows {
       }
     }
     try (CatalogView.RowCursor versions = view.rows(Table.VERSION_IDS)) {
-      // Cursors only go forward, so the highest version id is found by bisection. An id later than
-      // the last entry's time exists only if the clock was set back.
+      // Cursors only go forward, so the highest version id is found by binary search over the upper
+      // half of the id. An id can be later than the last entry's time only if the clock was set
+      // back.
       long low = last.high();
       long high = hasIdAtOrAfter(versions, low + 1) ? Long.MAX_VALUE : low + 1;
       while (high - low > 1) {

@@ -17,10 +17,12 @@ import java.util.function.Supplier;
 /// executed only once. Each sending process has a `Session`, which remembers the outcomes of its
 /// recent commands. Not thread-safe.
 ///
-/// A session is opened by the first of its commands to arrive, and is dropped once [#MAX_SESSIONS]
-/// others have been opened since it began. Its id contains the number of sessions that had been
-/// opened when it began. A late command from a session that may have been dropped can therefore be
-/// recognised, and is refused instead of opening a new session.
+/// The catalog counts the sessions that it has opened. When a process begins a session, it puts the
+/// current count into the upper half of the session's id. The catalog opens the session when its
+/// first command arrives, and drops it once the count has advanced by [#MAX_SESSIONS].
+///
+/// The id therefore shows whether an unknown session is new, or old enough to have been dropped. In
+/// the second case, its command is refused instead of opening a new session.
 final class Sessions {
   static final int MAX_SESSIONS = 1_024;
 
@@ -35,7 +37,9 @@ final class Sessions {
     this.rows = new Rows(tables);
   }
 
-  /// Executes a command, or returns its earlier outcome if it has already been decided.
+  /// Executes a command, or returns its earlier outcome if it has already been decided. The id's
+  /// `unanswered` field is the lowest command number for which the sender still awaits a response,
+  /// so all earlier outcomes can be forgotten.
   Outcome executeOnce(CommandId id, CatalogCommand<?> command, Supplier<Outcome> execution) {
     Optional<Session> found = find(id.session());
     if (found.isEmpty()) {

@@ -79,7 +79,9 @@ final class StepCommit {
     this.bucketNames = rows.bucketNames();
   }
 
-  /// Adds the records of the step's files and sources, and returns the ended job.
+  /// Adds the catalog records for the step's file changes and for the files that it read, and
+  /// returns the ended job. The file changes are added first and then checked for conflicts. If
+  /// there are any, clearing the `changes` sublist removes them from `records` again.
   Job decide(long timeMillis) {
     List<ObjectRef> inputs = recordSources();
     List<PublishedFile> files =
@@ -141,8 +143,8 @@ final class StepCommit {
             StepResult.conflictFolder(job.id()));
   }
 
-  /// Records the versions that the step read, for `erase`, and returns them in order of their
-  /// names.
+  /// Records the versions that the step read, so that `erase` can find what was derived from them.
+  /// Returns them in order of their names.
   private List<ObjectRef> recordSources() {
     List<SourceRecords.Source> sources = new ArrayList<>();
     List<ObjectRef> inputs = new ArrayList<>();
@@ -196,9 +198,9 @@ final class StepCommit {
     return new PublishedFile(key, file.version(), stored.with(file.attributes()));
   }
 
-  /// Creates the version for a file that the step copied. The copy keeps the producing job of its
-  /// source. Its id isn't derived from this job's id, because its bytes don't depend on what else
-  /// the step read.
+  /// Creates the version for a file that the step copied. The copy is attributed to the job that
+  /// produced the original, not to this step. For the same reason, its version id isn't derived
+  /// from this step's job id: its bytes don't depend on anything else that the step read.
   private PublishedFile copiedFile(StepReport.Copied copy) {
     StoredVersion source = source(copy.source());
     if (!step.mayRead(source.bucket(), source.key().value())) {

@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
 /// Tracks the storage used by buckets and accounts, and enforces their quotas, while one log entry
 /// is applied. See decision 106.
 ///
-/// Rows from before format 9 are counted in batches while writes continue: first the `versions`
-/// table, then `objects`. A cursor, made of the table number and the last counted key, ensures that
-/// each row is counted exactly once. Nothing is counted until the cursor exists.
+/// Rows that were written before data format 9 are counted in batches while writes continue: first
+/// the `versions` table, then `objects`. A cursor, made of the table number and the last counted
+/// key, ensures that each row is counted exactly once. Nothing is counted until the first batch has
+/// created the cursor.
 ///
 /// For example, the cursor has reached `m.csv` in `versions`. A new version of `a.csv` in the same
 /// bucket is counted immediately, because the scan has already passed it. A new version of `z.csv`

@@ -33,9 +33,9 @@ final class Appender extends GrpcLogAppender {
     }
   }
 
-  /// Returns the time until the next heartbeat is due, using Ratis' rule with the configured
-  /// election timeout. Ratis itself would use this leader's current timeout, which may have been
-  /// lengthened beyond the follower's.
+  /// Returns the time until the next heartbeat is due. This applies Ratis' own rule, but to the
+  /// configured election timeout. Ratis would use this leader's current timeout, which may have
+  /// been lengthened. The follower's timeout could then expire before the next heartbeat.
   @Override
   public long getHeartbeatWaitTimeMs() {
     triggerAwaitedHeartbeat();
@@ -47,8 +47,8 @@ final class Appender extends GrpcLogAppender {
   }
 
   /// Sends a heartbeat if a commit is waiting to be announced. A heartbeat doesn't advance the
-  /// commit index while entries are in flight, so in that case this waits for their response, which
-  /// wakes the appender.
+  /// follower's commit index while entries are in flight, so in that case nothing is sent. The
+  /// response to those entries wakes the appender, which then calls this method again.
   private void triggerAwaitedHeartbeat() {
     long index = indexToAnnounce.get();
     if (index > getFollower().getCommitIndex()

@@ -70,8 +70,9 @@ public final class CatalogRebuild implements AutoCloseable {
 
   /// Executes the queued commands, and turns the folder into a usable catalog.
   ///
-  /// @param generation numbers the new log history (see `Lineage`). It must be higher than that of
-  ///   every other catalog or catalog copy in this node's data directory
+  /// @param generation the new catalog's generation number, which increases with each restore or
+  ///   rebuild (see `Lineage`). It must be higher than that of every other catalog or catalog copy
+  ///   in this node's data directory
   /// @return the error for each command that was refused
   public List<MillraceException> finish(long generation) {
     execute();

@@ -17,8 +17,9 @@ public final class CatalogRestore {
   ///
   /// @param checkpoint a folder written by [CatalogBackup#exportCheckpoint]
   /// @param throughIndex the index of the last entry to execute, if the entries reach that far
-  /// @param life numbers the new log history (see `Lineage`). It must be higher than that of every
-  ///   other catalog or catalog copy in this node's data directory
+  /// @param life the new catalog's generation number, which increases with each restore or rebuild
+  ///   (see `Lineage`). It must be higher than that of every other catalog or catalog copy in this
+  ///   node's data directory
   public record Order(Path checkpoint, long throughIndex, long life) {}
 
   /// The result of a restore.

@@ -183,6 +183,7 @@ final class CatalogStateMachine extends BaseStateMachine {
     getLifeCycle().startAndTransition(this::loadCheckpointMark, IOException.class);
   }
 
+  /// Tells Ratis to replay the log from the latest checkpoint.
   private void loadCheckpointMark() throws IOException {
     Applied from = checkpoints.latest().map(CheckpointFolder.Found::at).orElse(Applied.NOTHING);
     checkpointIndex = from.index();
@@ -191,10 +192,13 @@ final class CatalogStateMachine extends BaseStateMachine {
     }
   }
 
-  /// Called by Ratis before it replaces the checkpoints with one that it has received. Ratis would
-  /// do that even while the previous checkpoint is still being loaded, and would then replay from
-  /// the newer checkpoint onto the older tables. In that case this method fails the transfer, and
-  /// the leader repeats it.
+  /// Called by Ratis before it replaces the checkpoints with one that it has received from the
+  /// leader.
+  ///
+  /// Ratis may call this while the state machine is still paused, because it is loading the
+  /// previous checkpoint. If the replacement went ahead, Ratis would replay the log from the newer
+  /// checkpoint onto the older tables. In that case this method therefore throws, which fails the
+  /// transfer, and the leader repeats it.
   @Override
   public void pause() {
     long loadedIndex = checkpointIndex;
@@ -371,8 +375,8 @@ final class CatalogStateMachine extends BaseStateMachine {
   }
 
   /// Asks the next checkpoint to keep the entries after `index` in the log, for a reader that still
-  /// needs them. The request is ignored if the previous checkpoint already covers some of them, so
-  /// a stalled reader can't make the log fill the disk.
+  /// needs them. The request is ignored if `index` is older than the previous checkpoint, so a
+  /// stalled reader can't make the log fill the disk.
   void retainLogAfter(long index) {
     retainedAfterIndex = index;
   }

@@ -48,10 +48,11 @@ final class CheckpointFolder implements StateMachineStorage {
     this.incoming = this.folder.resolveSibling("incoming");
   }
 
-  /// Keeps the older checkpoints that a follower may still be receiving, which are those beyond the
-  /// supplied index.
+  /// Protects the older checkpoints that a follower may still be receiving. Up to `MAX_PINNED`
+  /// checkpoints whose index is above the supplied one are kept when old checkpoints are cleaned
+  /// up.
   ///
-  /// @param index supplies the last index that all responsive followers have
+  /// @param index supplies the last log index that all responsive followers have
   void pinAbove(LongSupplier index) {
     pinnedAbove = index;
   }

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// commit). Thread-safe.
 ///
 /// Commands that arrive while one entry is being written wait, and together form the next entry.
-/// That entry is sent as soon as its predecessor is durable, while the predecessor is being
-/// executed. If it were sent any earlier, the first caller to submit another command would get an
-/// entry and a disk sync all to itself. For the same reason, an entry may be delayed briefly to let
-/// more commands arrive (see [Linger]).
+/// That entry is sent as soon as its predecessor is durable, so it is written while the predecessor
+/// is executed. If it were sent any earlier, the first caller to submit another command would get
+/// an entry and a disk sync all to itself. To make batches larger still, an entry may be delayed
+/// briefly to let more commands arrive (see [Linger]).
 final class CommandBatcher {
   private static final int MAX_ENTRY_COMMANDS = 2048;
 

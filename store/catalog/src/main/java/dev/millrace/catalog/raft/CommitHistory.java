@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records which Raft log entries this master knows to be committed. Ratis forgets this on a
-/// restart, and would then let a leader overwrite those entries. There is one [Run] for each recent
-/// term: the range of committed indexes, and their *author*, which identifies the leader's process.
-/// Thread-safe.
+/// Records which Raft log entries this master knows to be committed. Ratis (the Raft library)
+/// forgets this on a restart, and would then let a leader overwrite those entries. Thread-safe.
 ///
-/// The file is a ring of 64-byte big-endian records:
+/// There is one [Run] for each recent term. It holds the range of indexes committed in that term,
+/// and their *author*, which identifies the leader's process. The file is a ring of 64-byte
+/// big-endian records, one for each run:
 ///
 /// ```
 /// | first index u64 | last index u64 | term u64 | author u64 | zeros | CRC32C u32 |

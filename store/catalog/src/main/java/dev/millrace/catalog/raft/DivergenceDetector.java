@@ -15,13 +15,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Detects masters whose Raft logs contradict the entries that this master knows to be committed.
-/// Raft rules this out, unless a master was rolled back to an earlier state and then voted.
-/// Thread-safe. See `docs/design/membership-and-repair.md`.
+/// Detects masters that have *diverged*: their Raft logs contradict the entries that this master
+/// knows to be committed. Raft rules this out, unless a master was rolled back to an earlier state
+/// and then voted. Thread-safe. See `docs/design/membership-and-repair.md`.
 ///
-/// Messages from such a master are ignored. The side that has a quorum carries on, and the other
-/// masters set their copies of the catalog aside. A `VoterIdentity` is a master's identity as a
-/// voter in one Raft group.
+/// Messages from a diverged master are ignored. The side that has a quorum carries on, and the
+/// other masters set their copies of the catalog aside and start over. A `VoterIdentity` is a
+/// master's identity as a voter in one Raft group.
 final class DivergenceDetector {
   private static final Logger LOG = LoggerFactory.getLogger(DivergenceDetector.class);
 
@@ -69,8 +69,9 @@ final class DivergenceDetector {
 
   /// Compares the commit history with another master's, and records any contradiction.
   ///
-  /// @return the last term in the other master's history, or empty if it doesn't respond. A master
-  ///   on an older release keeps no history, and gives `Long.MAX_VALUE`
+  /// @return the last term in the other master's history, or empty if that master doesn't respond.
+  ///   The result is 0 if either history is empty, and `Long.MAX_VALUE` if the other master runs an
+  ///   older release, which keeps no history
   Optional<Long> compare(MasterId other) {
     if (history.runs().isEmpty()) {
       return Optional.of(0L);
@@ -93,7 +94,8 @@ final class DivergenceDetector {
     }
   }
 
-  /// Forgets the diverged masters that have been removed or have set their copies aside.
+  /// Forgets the diverged masters that have been removed or have set their copies aside. A master
+  /// that has set its copy aside votes in the same Raft group under a new `MasterId`.
   ///
   /// @return the remaining diverged masters that respond
   List<NodeId> pruneAndListResponding() {

@@ -29,8 +29,9 @@ final class ElectionTimeout {
     this.lastTermWithLeader = term;
   }
 
-  /// Returns the timeout for a term. A new term begins only after a quorum has responded to a
-  /// pre-vote, so the timeout doesn't grow while the other masters are down.
+  /// Returns the timeout for a term. `clock.stretch` lengthens it under overload, and it doubles
+  /// with each further term that has no leader. A new term begins only after a quorum has responded
+  /// to a pre-vote, so the timeout doesn't grow while the other masters are down.
   synchronized Duration forTerm(long term, boolean hasLeader) {
     if (hasLeader) {
       lastTermWithLeader = term;

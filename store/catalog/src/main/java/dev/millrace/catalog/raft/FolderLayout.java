@@ -79,7 +79,8 @@ final class FolderLayout {
     }
   }
 
-  /// Whether this node may have voted in a cluster. If so, the log must be kept even if nothing has
+  /// Whether this node may have voted in a cluster: it is a master (`Voters.RECORDED`), and the
+  /// file in which Ratis records its vote exists. If so, the log must be kept even if nothing has
   /// been acknowledged, because a node that forgets its vote could vote twice.
   private boolean hasVoted(FolderIdentity identity) {
     return config.voters() == CatalogConfig.Voters.RECORDED
@@ -151,6 +152,8 @@ final class FolderLayout {
 
   /// Opens the tables, restoring them from the checkpoint if they are missing or older, and checks
   /// them against the log.
+  ///
+  /// @param log what was found in the Raft log, or empty if a restored catalog has no log yet
   private RocksTables tables(Optional<LogExaminer.Finding> log) throws IOException {
     Optional<CheckpointFolder.Found> checkpoint = checkpoints.latest();
     if (!Files.exists(database())) {

@@ -85,9 +85,9 @@ final class FreeSpace {
     }
   }
 
-  /// Returns the default reserve for a disk of this size. On a small disk it is half of the space
-  /// that file data must leave free, so that file data is refused before catalog commands are, and
-  /// the disk is still usable.
+  /// Returns the default reserve for a disk of this size. On a small disk, the reserve is half of
+  /// the space that writes of file data must leave free. File data is therefore refused before
+  /// catalog commands are, and the reserve still leaves most of the disk usable.
   static long reserveOf(long capacityBytes) {
     return Math.min(LARGEST_RESERVE_BYTES, capacityBytes / LARGEST_RESERVE_FRACTION);
   }
@@ -225,9 +225,10 @@ final class FreeSpace {
     }
   }
 
-  /// Whether this process runs as root and this much space is available to root. File systems
-  /// reserve some blocks for root (5% on ext4). If root's programs have filled those too, the space
-  /// released from the reserve file is available only to root.
+  /// Whether this process runs as root, and this much space is available to root. File systems
+  /// reserve some blocks for root (5% on ext4). If root's programs have filled those blocks too,
+  /// then releasing the reserve file only refills them. The space is then usable by root, but is
+  /// not reported as free.
   private boolean rootHas(long bytes) {
     try {
       return ProcessUser.isRoot() && Files.getFileStore(folder).getUnallocatedSpace() >= bytes;
@@ -243,8 +244,9 @@ final class FreeSpace {
             .formatted(folder, ByteUnits.format(freeBytes.get()), ByteUnits.format(neededBytes)));
   }
 
-  /// Returns the space that a command that writes records must leave for deletes. Otherwise, the
-  /// audit log could use up the reserve, and nobody could free space any more.
+  /// Returns the extra space that a command must leave free for later deletes. It is 0 unless the
+  /// command writes records. Without this margin, the audit log could use up the reserve, and
+  /// nobody could free space any more.
   private long bytesToLeaveForDeletes(CatalogCommand<?> command) {
     return command instanceof CatalogCommand.ChangeRecords(List<RecordChange> changes)
             && changes.stream().anyMatch(change -> change.value().isPresent())

@@ -28,13 +28,15 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// One term of this master as the leader. It executes commands, and provides the read barrier that
-/// makes queries linearizable. Thread-safe.
+/// One Raft term during which this master is the leader. This class executes commands, and makes
+/// queries linearizable: each query first waits until the replica has applied a *read index*, which
+/// covers every change acknowledged so far. Thread-safe.
 ///
-/// Ratis' own linearizable reads can be stale during a network partition. Instead, the leader notes
-/// its commit index and then asks the other voters for their terms. A voter raises its term before
-/// its vote counts, so if a quorum is still in this term, no other leader had committed anything
-/// when the index was noted (Ongaro, "Consensus: Bridging Theory and Practice", section 6.4).
+/// Ratis' own linearizable reads can be stale during a network partition, so this class finds the
+/// read index itself. The leader notes its commit index, and then asks the other voters for their
+/// terms. A voter raises its term before its vote counts. If a quorum is still in this term, no
+/// other leader can have committed anything by the time the index was noted (Ongaro, "Consensus:
+/// Bridging Theory and Practice", section 6.4).
 final class LeaderTerm implements LeadershipTerm, CatalogMaster {
   /// How long a query waits for the voters that were fastest last time, before it asks all the
   /// others.
@@ -219,8 +221,9 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
         poll(voters, voter -> !voter.equals(replica.self().id()), (_, state) -> state.hasRoom()));
   }
 
-  /// Returns the counted voters whose state meets a condition, which this master is assumed to
-  /// meet. Returns as soon as they form a quorum.
+  /// Polls the voters that match `counted`, and returns those whose state meets `condition`. This
+  /// master is assumed to meet the condition, and isn't polled. The poll ends as soon as the
+  /// agreeing voters form a quorum.
   private Set<MasterId> poll(
       VoterSet voters, Predicate<MasterId> counted, BiPredicate<MasterId, State> condition) {
     return polls.run(

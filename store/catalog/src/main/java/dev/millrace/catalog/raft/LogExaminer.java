@@ -27,13 +27,13 @@ import org.slf4j.LoggerFactory;
 /// bad entry on, including acknowledged entries.
 ///
 /// For example, the open segment has entries 10 to 12. If a power failure left entry 12 half
-/// written and nothing intact follows, it was never acknowledged and is removed. If entry 11 is bad
-/// but 12 is intact, the check fails with CORRUPT_LOG, giving the file, offset, entry and remedy.
-/// So does any other bad checksum or missing entry.
+/// written and nothing intact follows, that entry was never acknowledged and is removed. If entry
+/// 11 is bad but 12 is intact, the check fails with CORRUPT_LOG, giving the file, offset, entry and
+/// remedy. Any other bad checksum or missing entry fails in the same way.
 ///
-/// The open segment is always rewritten and synced, even if it ends exactly at an entry, as it does
-/// after a failed sync. Bytes that a process left in the page cache, or whose `fdatasync` failed,
-/// may be readable without being on disk.
+/// The open segment is always rewritten and synced, even if all its entries are intact. Intact
+/// entries aren't necessarily durable: bytes that a process left in the page cache, or whose
+/// `fdatasync` failed, may be readable without being on disk.
 final class LogExaminer {
   private static final Logger LOG = LoggerFactory.getLogger(LogExaminer.class);
   private static final Pattern CLOSED_SEGMENT = Pattern.compile("log_(\\d{1,19})-(\\d{1,19})");

@@ -20,9 +20,10 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 /// cluster or starting a new incarnation. Each step is safe to repeat after a crash. Not
 /// thread-safe.
 ///
-/// An incarnation is the identity under which a master votes. A master whose files can't be trusted
-/// rejoins with an empty catalog under a new one. The lineage is a number that increases whenever
-/// the cluster's catalog is restored or recovered.
+/// An *incarnation* is the identity under which a master votes. A master whose files can't be
+/// trusted rejoins with an empty catalog under a new incarnation. The *lineage* is a number that
+/// increases whenever the cluster's catalog is restored or recovered. `FolderIdentity` and
+/// `Lineage` call that number `life()`.
 final class MasterFolder {
   private static final long FIRST_INCARNATION = 1;
 

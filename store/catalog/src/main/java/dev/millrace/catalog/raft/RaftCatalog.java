@@ -329,8 +329,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
       case State.Running running -> {
         checkpointWhenDue(running.division());
         if (inCluster()) {
-          // A follower can't refuse an entry, so it releases the reserve file in advance if space
-          // is short.
+          // A follower can't refuse an entry for lack of space, so release the reserve file in
+          // advance if space is short.
           space.makeRoomToStart();
           flushWhenDue(running.division().machine().tables());
         }
@@ -430,7 +430,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   @Override
   public Checkpoint exportCheckpoint(Path folder) {
     if (requireRunning().division().lastApplied() <= 0) {
-      // There is no checkpoint before the first entry.
+      // A checkpoint needs at least one log entry, so append a no-op entry.
       execute(new CatalogCommand.Touch(Optional.of("checkpoint")));
     }
     RaftDivision division = requireRunning().division();

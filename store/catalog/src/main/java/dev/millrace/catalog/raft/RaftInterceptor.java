@@ -38,11 +38,14 @@ final class RaftInterceptor implements ServerInterceptor {
 
   private volatile RaftServer.@Nullable Division raft;
 
-  /// The id of the most recently started checkpoint transfer, the only one that can complete. Ratis
-  /// counts the pieces of all transfers together, and the files of earlier transfers are deleted.
+  /// The id of the most recently started checkpoint transfer. Only that transfer can complete,
+  /// because Ratis keeps a single message counter for all transfers, and the files of earlier
+  /// transfers are deleted.
   @GuardedBy("this")
   private String currentTransferId = "";
 
+  /// Creates an interceptor for the voter `self`.
+  ///
   /// @param admitted tells whether a node may connect. It is checked for each message, so that a
   ///   removed node loses its open connections
   RaftInterceptor(MasterId self, Predicate<Identity> admitted, DivergenceDetector divergence) {
@@ -98,11 +101,16 @@ final class RaftInterceptor implements ServerInterceptor {
     return true;
   }
 
-  /// Passes the messages of a checkpoint transfer (its *pieces*) to Ratis one at a time, and strips
-  /// the voter list from outdated ones. Each piece carries its sender's voter list, which Ratis
-  /// adopts and writes to a file without locking, even if it rejects the piece. Pieces of an
-  /// abandoned transfer may still arrive during or after the next transfer, and would install an
-  /// old list.
+  /// Passes one message (a *piece*) of a checkpoint transfer to Ratis. Ratis calls a checkpoint a
+  /// snapshot. Returns false if Ratis hasn't started, or if the piece doesn't belong to the current
+  /// transfer.
+  ///
+  /// Each piece carries its sender's list of voters. Ratis adopts that list even if it rejects the
+  /// piece, and writes it to a file without locking. Pieces are therefore delivered one at a time.
+  ///
+  /// A piece of an abandoned transfer may still arrive during or after the next transfer, and would
+  /// install an old list. The list is therefore removed from any outdated piece: one from an
+  /// earlier term, or one whose checkpoint ends at an entry that is already committed here.
   private synchronized boolean deliverPiece(
       RaftProtos.InstallSnapshotRequestProto piece,
       Consumer<RaftProtos.InstallSnapshotRequestProto> ratis) {
@@ -132,6 +140,9 @@ final class RaftInterceptor implements ServerInterceptor {
     }
   }
 
+  /// Whether a message may be delivered. It must be addressed to this voter (Ratis' *reply id*),
+  /// name the authenticated node as its sender, come from an admitted node, and not overwrite
+  /// committed entries.
   private boolean allows(Identity caller, Object message) {
     RaftProtos.RaftRpcRequestProto header =
         switch (message) {
@@ -152,7 +163,8 @@ final class RaftInterceptor implements ServerInterceptor {
     boolean checked =
         switch (message) {
           case RaftProtos.AppendEntriesRequestProto append -> checkAppend(sender, append);
-          // A checkpoint doesn't show which entries it includes, so ask the sender for its history.
+          // A checkpoint doesn't show which entries it includes. When the first piece of a transfer
+          // arrives, ask the sender for its commit history and compare it with this master's.
           case RaftProtos.InstallSnapshotRequestProto piece ->
               piece.getSnapshotChunk().getRequestIndex() > 0
                   || divergence.compare(sender).isPresent();
@@ -161,8 +173,8 @@ final class RaftInterceptor implements ServerInterceptor {
     return checked && !divergence.isDiverged(sender);
   }
 
-  /// Checks an append against the commit history, and records the leader as diverged if they
-  /// conflict.
+  /// Checks an append against this master's history of committed entries. If they conflict, the
+  /// leader is recorded as *diverged*, and its messages are refused.
   ///
   /// @return false if Ratis hasn't started, so the check can't be made yet
   private boolean checkAppend(MasterId leader, RaftProtos.AppendEntriesRequestProto append) {

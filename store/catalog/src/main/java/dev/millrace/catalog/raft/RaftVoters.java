@@ -39,7 +39,11 @@ import org.slf4j.LoggerFactory;
 /// A voter's id consists of its node id and an *incarnation* number. A master that starts over with
 /// an empty log must not vote under its old id, so it first gets a new incarnation
 /// (`newIncarnation`), and then asks to become a voter (`addVoter`). A `VoterIdentity` is a voter's
-/// id together with its Raft group.
+/// id together with its Raft group and its *lineage*, a number that increases whenever the catalog
+/// is restored.
+///
+/// Before a change, `term.confirm()` checks with a quorum of the voters that this master is still
+/// the leader. `term.confirmBy` does the same, but counts only the given voters.
 final class RaftVoters implements Voters {
   /// How many election timeouts a voter must be unresponsive for before it is reported. A busy
   /// machine occasionally misses a heartbeat, which is no reason to advise removing it.
@@ -51,8 +55,8 @@ final class RaftVoters implements Voters {
   /// in the meantime.
   private static final Duration REJOIN_DELAY = Duration.ofSeconds(30);
 
-  /// How long a removal waits for another change to finish. If that isn't enough, the gateway asks
-  /// a second time.
+  /// How long a removal waits for another change of voters to finish. If that isn't long enough,
+  /// the removal fails, and the gateway that requested it asks a second time.
   private static final Duration CHANGE_WAIT = Duration.ofSeconds(4);
 
   private final LeaderTerm term;
@@ -82,7 +86,8 @@ final class RaftVoters implements Voters {
   }
 
   /// Grants a node an incarnation number that it has never had, derived from the index of a new log
-  /// entry.
+  /// entry. The other voters must form a quorum without that node. If the node is this leader
+  /// itself, it hands over leadership and fails with `NOT_LEADER`.
   synchronized VoterIdentity newIncarnation(NodeId node, Endpoint raft) {
     requireExpectedMaster(node, raft);
     term.confirmBy(
@@ -99,15 +104,17 @@ final class RaftVoters implements Voters {
     return term.voterOf(new MasterId(node, term.appliedIndex() + 1));
   }
 
-  /// Whether any master has needed a second incarnation in this term since the last call, which
-  /// suggests that the data this leader sent it was damaged.
+  /// Whether, since the last call, a master has asked for a new incarnation although it had already
+  /// received one in this term. That suggests that the data which this leader sent it was damaged.
   boolean pollRepeatedIncarnation() {
     return renewedTwice.getAndSet(false);
   }
 
   /// Makes a master a voter, replacing its earlier incarnation if there is one.
   ///
-  /// @return false if the master needs a new incarnation first
+  /// @return false if the master needs a new incarnation first. That is the case if its identity
+  ///   belongs to another Raft group or lineage, if it was a voter under this id but no longer is,
+  ///   or if a newer incarnation of it is already a voter
   boolean addVoter(NodeId node, VoterRequest request) {
     MasterId id = request.voter().master();
     Member member = requireExpectedMaster(node, request.raft());
@@ -138,9 +145,10 @@ final class RaftVoters implements Voters {
     return true;
   }
 
-  /// Checks that the log after `index` can be read, as replication would need. If an entry is
-  /// damaged, a checkpoint replaces it, both here and for the follower. This works because the
-  /// tables already contain the entry's effects.
+  /// Checks that the log after `index` can be read, so that it can be replicated to a follower. If
+  /// an entry is damaged, this takes a checkpoint. The catalog's tables already contain the entry's
+  /// effects, so this master no longer needs the entry, and the follower receives the checkpoint
+  /// instead.
   synchronized void repairLogAfter(long index) {
     replica
         .firstUnreadableEntryAfter(index)
@@ -182,7 +190,8 @@ final class RaftVoters implements Voters {
 
   @Override
   public void remove(NodeId node) {
-    // Wait first, because this node's replacement may be being added as a voter right now.
+    // Wait for the last change first, because it may be adding the voter that will replace this
+    // node.
     requireNoChange(!lastChangeEndsInTime());
     term.confirm();
     VoterSet voters = replica.voterSet();
@@ -247,7 +256,8 @@ final class RaftVoters implements Voters {
         ErrorCode.PRECONDITION_FAILED, "master " + node.brief() + ": " + why + ": " + remedy);
   }
 
-  /// Transfers leadership to the most suitable other voter. Does nothing if none responds.
+  /// Transfers leadership to another voter. It prefers a voter that has free disk space, and then
+  /// the one that lacks the fewest log entries. Does nothing if no other voter responds.
   ///
   /// @throws MillraceException UNAVAILABLE if the chosen voter doesn't take over
   void handOver() {
@@ -340,7 +350,7 @@ final class RaftVoters implements Voters {
     List<Problem> problems = new ArrayList<>();
     for (Member master : masters) {
       if (master.liveness() != Liveness.OPEN || isJoining(master, voters)) {
-        continue; // Stopped nodes are reported by the node registry.
+        continue; // The node registry reports stopped (not `OPEN`) nodes.
       }
       problem(
               master.id(),

@@ -172,8 +172,11 @@ final class Replica implements AutoCloseable {
   }
 
   /// Runs a query once this replica has applied everything that was committed before the query
-  /// began. `readIndex` supplies that log index, and `barrier` remembers it, so that further
-  /// queries with the same barrier on this replica needn't ask again.
+  /// began. This wait is called a *read barrier*.
+  ///
+  /// @param barrier remembers the log index to wait for. A later query with the same `barrier` on
+  ///   this replica reuses that index, and doesn't call `readIndex` again
+  /// @param readIndex supplies the log index to wait for
   <R> R query(
       CatalogQuery<R> query, ReadBarrier barrier, LongSupplier readIndex, Duration timeout) {
     ReadBarrier.Point point =

@@ -72,7 +72,8 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   private volatile @Nullable Leading leading;
   private volatile Function<LeadershipTerm, Registration> dutiesOfTerm = _ -> Registration.of();
 
-  // Used only by the dutyTicker's thread, and by close() after that thread has ended.
+  // These two fields are used only by the dutyTicker's thread, and by close() after that thread has
+  // ended.
   private @Nullable LeaderTerm termOfRunningDuties;
   private Registration duties = Registration.of();
 
@@ -145,6 +146,8 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     dutyTicker.start();
   }
 
+  /// Keeps `leading` in step with Raft. It cleans up after a term in which this master no longer
+  /// leads, and sets up the leader's state when this master has been elected.
   private void followTerms() {
     Leading previous = leading;
     if (previous != null && previous.term().isCurrent()) {
@@ -255,6 +258,8 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     return leading == null ? followerReads.queryQuickly(query, barrier) : Optional.empty();
   }
 
+  /// Returns the ranges of log entries that this replica knows to be committed. Returns an empty
+  /// list if the request was meant for another voter identity.
   private List<MasterCalls.Run> committed(MasterCalls.VoterIdentity asked) {
     Replica replica = replica();
     return replica.voter().equals(asked) ? replica.committedRuns() : List.of();

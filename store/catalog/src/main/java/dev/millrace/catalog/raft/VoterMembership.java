@@ -21,19 +21,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps this master among the Raft voters. It opens the local replica of the catalog, reopens it
-/// after a failure, replaces it if it is unfit for use, and asks the leader to make it a voter
-/// (claims a *seat*) until it is one. See decision 26.
+/// after a failure, and asks the leader to make it a voter (to give it a *seat*) until it is one.
+/// See decision 26.
 ///
-/// An unfit replica is replaced by an empty one with a new voter identity, called an *incarnation*.
-/// A replica has *diverged* if it has committed changes that another master lacks. The *lineage*
-/// increases whenever the cluster's catalog is restored or recovered.
-///
-/// ```
-/// CLOSED ──opened──► OPEN ──claim granted──► SEATED ──failure──► CLOSED
-///    ▲
-///    └── new incarnation granted ◄── empty, damaged, copied, moved, removed, diverged,
-///                                     of an older lineage
-/// ```
+/// A replica that is *unfit* is replaced by an empty one with a new voter identity, called an
+/// *incarnation*, which the leader must grant. A replica is unfit in these cases:
+/// - Its folder is empty, damaged or copied.
+/// - Its address has changed, or it was removed as a voter.
+/// - It has *diverged*: it has committed changes that another master lacks.
+/// - It belongs to an older *lineage*. The lineage, also called `life`, is a generation number that
+///   increases whenever the cluster's catalog is restored or recovered.
 ///
 /// [#open], [#step] and [#close] must not be called concurrently. The other methods are
 /// thread-safe.
@@ -196,8 +193,9 @@ final class VoterMembership implements AutoCloseable {
     return detector;
   }
 
-  /// Sets this replica aside if a master whose commit history contradicts it leads a quorum that
-  /// doesn't include this master. Returns whether the replica was set aside.
+  /// Replaces this replica if it has diverged from a master that leads a quorum without it. Each
+  /// responding master whose commit history contradicts this replica's is asked for a new
+  /// incarnation, which only a leader can grant. Returns whether the replica was set aside.
   private boolean setAsideIfOutvoted(DivergenceDetector detector) {
     for (NodeId other : detector.pruneAndListResponding()) {
       if (reincarnate(
@@ -211,8 +209,9 @@ final class VoterMembership implements AutoCloseable {
     return false;
   }
 
-  /// Compares commit histories with the leader once per term. If two leaders have had the same term
-  /// number, Raft's own log matching wouldn't necessarily replace one's entries with the other's.
+  /// Compares commit histories with the leader once per term. Raft's own log matching assumes that
+  /// each term has only one leader. If two leaders have had the same term number, it wouldn't
+  /// necessarily replace one leader's entries with the other's.
   private void compareWithLeader(Replica open, DivergenceDetector detector) {
     long term = open.term();
     if (term > comparedTerm
@@ -229,6 +228,9 @@ final class VoterMembership implements AutoCloseable {
     return Math.max(highestPeerLineage, masterPeers.map().lineage());
   }
 
+  /// Does one round of maintenance. It closes a replica that has failed or belongs to an older
+  /// lineage. If this node has the master role, it then replaces the replica if it is unfit,
+  /// reopens it if it is closed, and asks to become a voter.
   void step() {
     replica().flatMap(Replica::failure).ifPresent(this::closeAfterFailure);
     if (replica().filter(open -> open.voter().lineage() < lineage()).isPresent()) {
@@ -310,8 +312,9 @@ final class VoterMembership implements AutoCloseable {
     return true;
   }
 
-  /// Whether the group that granted the new incarnation lacks entries that this replica knows to be
-  /// committed. This can be so even if the replica is being replaced for another reason.
+  /// Whether this replica has diverged from the group that granted the new incarnation: that group
+  /// lacks entries that this replica knows to be committed. This is checked even if the replica is
+  /// being replaced for another reason.
   private boolean lacksCommitted(VoterIdentity granted) {
     if (divergence == null && CatalogFolder.lineage(config.folder()).isPresent()) {
       FolderIdentity identity = MasterFolder.identity(config.folder());
@@ -326,6 +329,9 @@ final class VoterMembership implements AutoCloseable {
     return isDiverged();
   }
 
+  /// Asks the other masters to make this replica a voter, if it isn't listed as one or knows of no
+  /// leader. Requests the replica's replacement if its address has changed, or if the response is
+  /// that it was removed as a voter.
   private void requestVoterSeat(Replica open) {
     VoterSet voters = open.voterSet();
     Optional<Master> recorded =

@@ -76,7 +76,8 @@ public final class AlertRules {
   }
 
   /// Adds the alert for lost or endangered files. While the leader is still counting copies, it
-  /// assumes that unchecked copies are good, so any losses that it already reports are real.
+  /// assumes that unchecked copies are good, so any losses that it already reports are real. Files
+  /// that are only at risk raise the alert once the count has finished.
   private static void addFileAlert(
       Redundancy redundancy, Map<String, String> before, Map<String, String> alerts) {
     if (redundancy.lost() > 0 || (!redundancy.counting() && redundancy.atRisk() > 0)) {

@@ -35,25 +35,35 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Detects whether this node's own network link (its "line") is slow. It measures only when chunk
-/// requests take long although there is little traffic. It then downloads from two other machines
-/// at once, and uploads to them. A link that is extremely slow is said to *crawl*.
+/// Detects whether this node's own network link is slow. One thread calls [#step]; the rest is
+/// thread-safe. See decision 193.
 ///
-/// A link that is merely saturated must not be reported, so the measured rate includes the traffic
-/// of all programs. Nor must an overloaded machine: overload also delays empty calls, and such a
-/// measurement is ignored.
+/// A link is *slow* below 20 Mbit/s, and *very slow* below 2 Mbit/s. Some names in the code call
+/// the link a "line", and say that a very slow link "crawls".
 ///
-/// Either end can slow a transfer down, so the node asks its peers to measure their side (a
-/// cross-check) before it reports itself. For example, if A and B can each upload only 1 Mbit/s, C
-/// downloads at 2 Mbit/s. A and B turn out to be even slower, so C reports nothing. A uploads at 1
-/// Mbit/s while B downloads quickly from C, so A reports its own link.
+/// The probe measures only when chunk requests take long although there is little traffic. It then
+/// downloads from two other machines at once, and uploads to them. Three other causes of slow
+/// transfers must not be reported as a slow link:
 ///
-/// One thread calls [#step]; the rest is thread-safe. See decision 193.
+/// - The link is saturated. The measured rate therefore includes the traffic of all programs on the
+///   machine.
+/// - The machine is overloaded. Overload also delays calls that carry no data, and such a
+///   measurement is ignored.
+/// - The peers' links are slow. Before the node reports its own link, it asks the peers to measure
+///   theirs. This is called a *cross-check*.
+///
+/// For example, machines A and B can each upload only 1 Mbit/s, and machine C has a fast link. When
+/// C downloads from both, it measures 2 Mbit/s. The cross-check shows that A and B are slower than
+/// that, so C reports nothing.
+///
+/// When A uploads, it measures 1 Mbit/s. The cross-check shows that B can download much faster than
+/// that from C, so A reports its own link.
 public final class NetworkLinkProbe {
   /// A link slower than this (20 Mbit/s) is reported.
   private static final long SLOW_BYTES_PER_SECOND = 2_500_000;
 
-  /// Asks a peer for the bytes per second that it achieves in one direction.
+  /// Asks a peer to measure its own link in one direction. The response is in bytes per second, or
+  /// `NOT_SLOW`.
   static final Procedure<Direction, Long> CROSS_CHECK =
       new Procedure<>(
           Service.LINES,
@@ -62,6 +72,8 @@ public final class NetworkLinkProbe {
               it -> it.name().getBytes(UTF_8), it -> Direction.valueOf(new String(it, UTF_8))),
           Codec.LONG);
 
+  /// The rate that stands for "no evidence that this link is slow". It is higher than any measured
+  /// rate.
   private static final long NOT_SLOW = Long.MAX_VALUE;
 
   private static final int PEERS_MEASURED = 2;
@@ -87,7 +99,11 @@ public final class NetworkLinkProbe {
   private final Supplier<MachineTraffic> traffic;
   private final Clock clock;
   private volatile OptionalLong slowLine = OptionalLong.empty();
+
+  /// Whether a measurement for a peer found this node's link slow. If so, `step` measures the link
+  /// even without any other reason to suspect it.
   private volatile boolean slowInCrossCheck;
+
   private MachineTraffic trafficBefore = new MachineTraffic(0, 0);
   private long busySinceNanos;
   private long nextMeasurementNanos;
@@ -119,8 +135,8 @@ public final class NetworkLinkProbe {
     return slowLine;
   }
 
-  /// Expresses an extremely slow ("crawling") link in the same terms as a slow disk, for deciding
-  /// whether a leader should step down.
+  /// Reports a very slow link as if it were a persistently slow disk, because that is the form in
+  /// which the decision whether a leader should step down takes its input.
   public WriteLatency latency() {
     return isVerySlow() ? new WriteLatency(MEASUREMENT_TIME, true) : WriteLatency.NONE;
   }
@@ -163,6 +179,9 @@ public final class NetworkLinkProbe {
             < SLOW_BYTES_PER_SECOND;
   }
 
+  /// Measures downloads and uploads, and returns the lower rate in bytes per second. Returns
+  /// `NOT_SLOW` if there is no peer to measure against, or if the peers' own links are known to be
+  /// very slow.
   private long slowerDirection() {
     List<NodeId> nodes = otherMachines().limit(PEERS_MEASURED).toList();
     if (nodes.stream().allMatch(this::isCrawling)) {
@@ -175,9 +194,9 @@ public final class NetworkLinkProbe {
         : Math.min(download, ownRate(nodes, Direction.UPLOAD));
   }
 
-  /// Measures this node's link in one direction, in bytes per second. A slow result is normally
-  /// measured again, and the better one counts. Returns `NOT_SLOW` if the peers' links turn out to
-  /// be the bottleneck.
+  /// Measures this node's link in one direction, in bytes per second. If the result is slow, the
+  /// link is measured a second time and the better result counts, unless the link is already known
+  /// to be very slow. Returns `NOT_SLOW` if the peers' links turn out to be the bottleneck.
   private long ownRate(List<NodeId> nodes, Direction direction) {
     Result result = transfers.measure(nodes, direction);
     long rate = networkRate(result);
@@ -190,14 +209,19 @@ public final class NetworkLinkProbe {
         : rate;
   }
 
-  /// Returns the measured rate in bytes per second if the network was the bottleneck. Otherwise
-  /// returns `NOT_SLOW`, except that a link which was crawling and still measures that slow keeps
-  /// its previous rate.
+  /// Returns the measured rate in bytes per second if the network was the bottleneck, and otherwise
+  /// `NOT_SLOW`. There are two special cases:
+  ///
+  /// - While this machine is overloaded, only a very slow rate is believed. `Clock.stretch`
+  ///   lengthens a duration under overload, so an unchanged duration means that there is none.
+  /// - If the link was already very slow, and the new rate is very slow too, the previous rate is
+  ///   kept even without proof that the network was the bottleneck.
   private long networkRate(Result result) {
     long rate = result.bytesPerSecond();
     List<Timing> all = result.timings().stream().filter(it -> !isCrawling(it.peer())).toList();
-    // Require two peers and some traffic. A single silent peer may be hung, and a link that carries
-    // nothing is down rather than slow.
+    // A peer is "starved" if even its fastest data call took the whole measurement period. That
+    // counts as congestion only with two peers and some traffic: a single silent peer may be hung,
+    // and a link that carries nothing is down rather than slow.
     boolean congested = all.size() == PEERS_MEASURED && result.carriedBytes() >= PIECE_BYTES;
     boolean networkIsBottleneck =
         !all.isEmpty()
@@ -212,6 +236,8 @@ public final class NetworkLinkProbe {
     return stillCrawls ? slowLine.orElseThrow() : NOT_SLOW;
   }
 
+  /// Runs the cross-check, and returns whether the peers' links are to blame for the low `rate`
+  /// that this node measured.
   private boolean limitedByPeers(List<NodeId> nodes, Direction direction, long rate) {
     long best = 0;
     for (NodeId node : nodes) {
@@ -228,14 +254,15 @@ public final class NetworkLinkProbe {
         return false;
       }
     }
-    // If the peers are no faster than this node, all links may be equally slow. Blame the peers
-    // only if this node is slightly faster than they are, or much faster in the other direction.
+    // No peer is clearly faster than this node, so all links may be equally slow. Blame the peers
+    // only if this node is at least slightly faster than they are, or is much faster in the other
+    // direction.
     return rate > best * SLIGHTLY_FASTER
         || transfers.measure(nodes, direction.opposite()).bytesPerSecond() > rate * MUCH_FASTER;
   }
 
-  /// Measures this node's link on behalf of a peer. It tries a third machine first, which is quick
-  /// if the link is fine.
+  /// Measures this node's link on behalf of a peer. It first measures against a third machine,
+  /// which is quick if the link is fine. Only if that is slow does it involve the caller.
   long crossCheck(NodeId caller, Direction direction) {
     Optional<NodeId> third =
         otherMachines().filter(it -> !host(it).equals(host(caller))).findFirst();
@@ -254,8 +281,9 @@ public final class NetworkLinkProbe {
     return rate;
   }
 
-  /// Returns one live node on each other machine. Nodes that are extremely slow or seem unreachable
-  /// come last. They are still included, because a congested link makes all peers seem unreachable.
+  /// Returns one live node on each other machine. Nodes that have a very slow link or seem
+  /// unreachable come last. They are still included, because a congested link makes all peers seem
+  /// unreachable.
   private Stream<NodeId> otherMachines() {
     Set<NodeId> unreachable = view.unreachable();
     Set<NodeId> crawling = view.partitions().crawling();

@@ -49,8 +49,9 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
     }
   }
 
-  /// The fastest data call and the fastest empty call to one peer. The minimum is used because a
-  /// slow link delays every call, while a busy CPU delays only some.
+  /// The durations of the fastest data call and the fastest empty call to one peer. The minimum is
+  /// used because a slow link delays every call, while a busy CPU delays only some. Both are
+  /// `Long.MAX_VALUE` if a call failed quickly, which counts as a refusal.
   record Timing(NodeId peer, long pieceNanos, long emptyNanos) {
     boolean refused() {
       return pieceNanos == Long.MAX_VALUE;
@@ -86,7 +87,8 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
             .gather(Gatherers.mapConcurrent(nodes.size(), it -> time(it, direction)))
             .toList();
     MachineTraffic after = traffic.get();
-    // If empty calls are slow too, the cause may be heavy traffic in the other direction.
+    // Normally, count only the traffic in the measured direction. If empty calls were slow too, the
+    // cause may be heavy traffic in the other direction, so count that as well.
     long carriedBytes =
         all.stream().anyMatch(Timing::isLimitedByBandwidth)
             ? direction.bytes(after) - direction.bytes(before)

@@ -32,11 +32,15 @@ import java.util.function.Supplier;
 
 /// Decides which node is the primary balancer (the job scheduler), by granting and renewing a
 /// lease. Each grant has a higher *epoch*, with which the catalog rejects commands from a replaced
-/// balancer. This class runs on the Raft leader for one term. Thread-safe. See decision 36.
+/// balancer. A response with epoch 0 tells the caller that it doesn't hold the lease. This class
+/// runs on the Raft leader for one term. Thread-safe. See decision 36.
 ///
-/// The holder keeps the lease until it passes to the *auxiliary*, which is the best other
-/// candidate. That happens when the lease lapses, when the holder has no jobs and the auxiliary is
-/// better placed, or when the auxiliary can reach all nodes and the holder can't.
+/// The best candidate other than the holder is the *auxiliary*, or standby. The lease passes to the
+/// auxiliary in three cases:
+///
+/// - The lease lapses.
+/// - The holder has no jobs, and the auxiliary ranks higher (see `LeaseCandidates`).
+/// - The auxiliary can reach all nodes, and the holder can't.
 public final class BalancerController implements Registration {
   static final Duration LEASE_LENGTH = Duration.ofMillis(1500);
 

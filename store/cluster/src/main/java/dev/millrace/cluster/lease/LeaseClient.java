@@ -47,7 +47,7 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /// Sends one request, and returns the pause before the next. The parameters are those of
-  /// [LeaseRequest].
+  /// [LeaseRequest]. A response with epoch 0 means that this node doesn't hold the lease.
   public Duration step(boolean idle, long refusedReports, List<Problem> workerProblems) {
     if (lease != null && lease.ended()) {
       endLease();

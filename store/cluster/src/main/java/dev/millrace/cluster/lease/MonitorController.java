@@ -88,7 +88,9 @@ public final class MonitorController implements Registration {
   private synchronized List<MonitorStatus> report(String machine, MonitorCalls.Report report) {
     String name = leaseName(machine);
     long startEpoch = report.startedUnder();
-    // The monitor may already hold the lease, if the response to its first report was lost.
+    // A nonzero `startEpoch` means that a sibling started this monitor, under a lease with that
+    // epoch. That lease must still be the current one. The exception is a monitor that already
+    // holds the lease itself, because the response to its first report was lost.
     if (startEpoch != 0
         && leases
             .find(name)

@@ -16,8 +16,9 @@ import java.util.function.LongSupplier;
 /// using their own clocks, and the third uses the result instead. Without a majority, the reading
 /// closest to the expected time wins, but is not confirmed.
 ///
-/// @param millis that time at `atNanos` of this node's monotonic clock
-/// @param confirmed whether it is the time of a majority, on at least two machines
+/// @param millis the agreed time, as of the moment when this node's monotonic clock showed
+///   `atNanos`
+/// @param confirmed whether a majority agreed, and that majority spans at least two machines
 public record ClockVote(long millis, long atNanos, boolean confirmed) {
   /// One voter's clock reading.
   record Reading(String host, long millis) {}

@@ -54,6 +54,8 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
         : List.of();
   }
 
+  /// Whether the HELLO comes from a process that is joining or starting. It is false for a running
+  /// member that merely reconnects, whose start the cluster has already granted.
   private static boolean isStarting(Hello hello) {
     return !(hello.claim() instanceof Hello.Rejoin member && member.start().granted());
   }
@@ -122,10 +124,15 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
         TokenRules.consumeOneUse(registry, token), new Row(member, Bytes.EMPTY, nowMillis));
   }
 
-  /// Approves the start of an existing member, and decides its generation. A repeated request for
-  /// the same start (with the same nonce) keeps its generation. If the registry has no nonce, as
-  /// after a join or a restore, the rules are more lenient. Otherwise the generation must have
-  /// increased, or the data directory is an old copy.
+  /// Approves the start of an existing member, and decides its generation. Each start has a random
+  /// *nonce*, and the registry records the nonce of the last approved start.
+  ///
+  /// - A request with the recorded nonce repeats the same start, and keeps its generation.
+  /// - A request with another nonce must have a higher generation. Otherwise the node's data
+  ///   directory is an old copy, and the start is refused.
+  /// - After a join or a restore, the registry has no nonce, and the rules are more lenient. A
+  ///   start that hasn't been granted yet is accepted, with a generation above the registered one.
+  ///   A start that was already granted may have the same generation as the registered one.
   private Registry approveStart(Registry registry, Row row, NodeStart start) {
     Member registeredMember = row.member();
     String lastStartDescription =

@@ -118,8 +118,12 @@ public final class NodeController
             duties.start(Duty.REGISTRY, this::resolveUncertainWrite));
   }
 
-  /// Reads the registry from the catalog. If the cluster has just been founded, or its catalog
-  /// restored (which starts a new lineage), this first writes a new registry.
+  /// Reads the registry from the catalog. If the cluster has just been founded, or its catalog has
+  /// been restored, this first writes a new registry. Both events start a new *lineage*, which is
+  /// the number that identifies the catalog's log history.
+  ///
+  /// The new registry takes its members from the last published cluster map if that is newer than
+  /// the stored registry, and otherwise from the stored registry.
   private static StoredRegistry registryOfLineage(
       LeadershipTerm term, Membership membership, Clock clock) {
     SessionListener sessionListener = membership.sessionListener();
@@ -129,8 +133,8 @@ public final class NodeController
     if (stored.revision() > 0 && old.lineage() == term.lineage()) {
       return stored;
     }
-    // Different secrets mean that the registry is from a cluster that this catalog belonged to
-    // earlier.
+    // If the secrets differ, the stored registry is from a cluster that this catalog belonged to
+    // earlier, so the map counts as newer.
     boolean mapIsNewer =
         published.revision() > stored.revision()
             || !old.secrets().equals(sessionListener.secrets());
@@ -155,6 +159,8 @@ public final class NodeController
     return new StoredRegistry(revision, Bytes.copyOf(Registry.CODEC.write(registry)));
   }
 
+  /// Reads the registry, applies `rule` to it, and writes and publishes the result if it differs.
+  /// With the identity function, this is a linearizable read.
   private synchronized Registry change(UnaryOperator<Registry> rule) {
     publishIfChanged(callCatalog(() -> term.catalog().query(new CatalogQuery.GetRegistry())));
     Registry changed = rule.apply(registry);
@@ -193,6 +199,8 @@ public final class NodeController
     }
   }
 
+  /// The step of a background task that rewrites the registry if the outcome of the last write is
+  /// unknown. The task is idle until the next write starts.
   private synchronized void resolveUncertainWrite() {
     DutyRun.idleUntil(writeStarted);
     if (lastWriteUncertain) {
@@ -215,6 +223,7 @@ public final class NodeController
     return watch.partitions();
   }
 
+  /// Sets a node's *standing*, which says whether it is in service or is being drained.
   @Override
   public void setStanding(NodeId node, Standing standing) {
     change(old -> MembershipRules.change(old, node, member -> member.with(standing)));
@@ -337,6 +346,7 @@ public final class NodeController
     return change(UnaryOperator.identity()).masterKey();
   }
 
+  /// Records the master key that is now in use, and revokes all join tokens and client keys.
   @Override
   public void useKey(KeyFingerprint key) {
     change(old -> TokenRules.revokeAll(old).withClients(List.of()).withMasterKey(key));
@@ -348,6 +358,8 @@ public final class NodeController
     parts.close();
   }
 
+  /// Handles the nodes' requests to join or rejoin, and their heartbeats, on behalf of the
+  /// `SessionListener`.
   private final class Admissions implements Registrar {
     @Override
     public int format() {

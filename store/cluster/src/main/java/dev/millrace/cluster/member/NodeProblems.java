@@ -16,6 +16,10 @@ import java.util.TreeMap;
 
 /// Builds the warnings that `millrace health` shows about cluster members: nodes that are lost,
 /// slow or unreachable.
+///
+/// The last argument of a `Problem` is true if it is only a reminder, which doesn't make the
+/// cluster unhealthy. The liveness `OPEN` means that a node is alive and connected, and a *pulse*
+/// is a UDP heartbeat.
 final class NodeProblems {
   static final Problem NETWORK_FAULT =
       new Problem(
@@ -111,7 +115,8 @@ final class NodeProblems {
   }
 
   /// Returns one problem for each node that no other node can reach, and one for each remaining
-  /// pair that can't communicate.
+  /// pair that can't communicate. `partitions.of(node)` is the set of nodes that `node` can't
+  /// reach.
   static List<Problem> of(Partitions partitions, List<Member> all) {
     List<Problem> problems = new ArrayList<>();
     List<NodeId> liveNodes =

@@ -57,7 +57,8 @@ final class NodeTable {
     /// How long the node had been silent at the last step, or 0 if it has no session.
     long silenceNanos;
 
-    /// Whether the node has had a session with the leader since it was last restarted or lost.
+    /// Whether the node has opened a session (a control connection) with the leader since it was
+    /// last restarted or lost.
     boolean hasSession;
 
     long heartbeatNanos;
@@ -148,6 +149,9 @@ final class NodeTable {
     return changes;
   }
 
+  /// Returns a node's new liveness. A joining or lost node keeps its state until it has a session.
+  /// Otherwise, its silence is measured from its last response or heartbeat, where a heartbeat
+  /// counts only up to `HEARTBEAT_CREDIT` after the last response.
   private Liveness computeLiveness(Entry entry) {
     if (!entry.hasSession && entry.liveness != Liveness.SUSPECT) {
       return entry.liveness;

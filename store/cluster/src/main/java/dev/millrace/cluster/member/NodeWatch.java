@@ -45,6 +45,10 @@ import org.slf4j.LoggerFactory;
 /// heartbeats (pulses) to the failure detector ([NodeTable]), and publishes a new *cluster map*
 /// after each change. The map lists the members and their liveness, and its *epoch* is its version
 /// number. Thread-safe. See decision 27.
+///
+/// A node's *generation* is the number of times that it has started, and the liveness `OPEN` means
+/// that it is alive and connected. The failure detector uses `clock.paced()`, which runs slower
+/// while this machine is overloaded.
 final class NodeWatch implements Registration {
   private static final long PROBE_EVERY_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -89,14 +93,16 @@ final class NodeWatch implements Registration {
   @GuardedBy("this")
   private final NodeTable table;
 
-  /// The latest map, which is initially the previous leader's. Written under this object's lock.
+  /// The latest cluster map, with the registry revision that it reflects. It is initially the
+  /// previous leader's map. Written under this object's lock.
   private volatile SignedMap.Notice notice;
 
-  /// The network partitions that probes report to the nodes, computed once per step.
+  /// The pairs of nodes that can't reach each other, computed once per step. Each probe passes this
+  /// on to the probed node.
   private volatile Partitions knownPartitions = Partitions.NONE;
 
-  /// The map's epoch. Its upper half starts as the term, so that it increases from one leader to
-  /// the next.
+  /// The map's epoch. Its upper 32 bits start as the number of the Raft term, so that it increases
+  /// from one leader to the next.
   @GuardedBy("this")
   private long epoch;
 
@@ -114,8 +120,8 @@ final class NodeWatch implements Registration {
     this.notice = sessionListener.notice();
     long first = term.number() << Integer.SIZE;
     ClusterMap last = notice.map();
-    // Continue the epoch if this term has already published a map. A term's background tasks are
-    // recreated if one fails to start.
+    // Continue from the last epoch if this term has already published a map. That happens when one
+    // of the term's background tasks fails to start, and they are all recreated.
     boolean resumed =
         last.lineage() == term.lineage() && last.epoch() >> Integer.SIZE == term.number();
     this.epoch = resumed ? last.epoch() : first;
@@ -135,6 +141,9 @@ final class NodeWatch implements Registration {
     sessionListener.publish(notice);
   }
 
+  /// Starts tracking a member that is new to this leader. It starts as open if it has a session and
+  /// the previous map showed it as open, as joining if it has never started, and otherwise as
+  /// suspect. If a member that is already tracked has no session, it is treated as restarted.
   private synchronized void track(Member member) {
     Optional<Member> before = notice.map().member(member.id());
     Optional<Ready> session = sessionListener.session(member);
@@ -243,7 +252,8 @@ final class NodeWatch implements Registration {
     }
   }
 
-  /// Whether a process whose start was approved is currently responding as this member.
+  /// Whether this member is running now. It must have a session, and must respond to a probe with a
+  /// generation above 0, which shows that its start was approved.
   boolean isRunning(Member member) {
     try {
       return sessionListener.session(member).isPresent()

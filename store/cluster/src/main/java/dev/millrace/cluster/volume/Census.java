@@ -25,6 +25,10 @@ import org.slf4j.LoggerFactory;
 /// and node B holds 1 and 3. The count records that B lacks chunk 2, for [RepairPlanner] to act on,
 /// and reports chunk 4 as unreferenced.
 ///
+/// A volume's *holders* are the nodes that should or do have a copy of it. Each node regularly
+/// reports a summary of its copy, the `Holding`, and `epoch().open()` there means that the copy
+/// still accepts writes.
+///
 /// Routine counts of large volumes are throttled: after one that took 200 ms, the next waits for 10
 /// seconds. A count that may reveal a new loss doesn't wait.
 final class Census {
@@ -94,6 +98,8 @@ final class Census {
     }
   }
 
+  /// Whether a volume can be counted now. All its holders must be ready, and no other operation,
+  /// such as a repair, may have reserved (claimed) it.
   private boolean canCount(VolumeStatus status, List<StorageHost> holders) {
     return !volumeTable.isClaimed(status.id()) && holders.stream().allMatch(StorageHost::ready);
   }
@@ -114,8 +120,9 @@ final class Census {
                     .isPresent());
   }
 
-  /// Whether a copy can be assumed to lack the same chunks as at its last count. That is unknown
-  /// for a copy that lacked all chunks, because they weren't listed.
+  /// Whether a copy can be assumed to lack the same chunks as at its last count. This holds if it
+  /// lacked none. It also holds if the copy still accepts writes and its number of damaged chunks
+  /// is unchanged, unless it lacked all chunks, because the count then didn't list them.
   private static boolean lacksTheSame(CensusResult.Copy copy, Inventory.Holding now) {
     return copy.complete()
         || (now.epoch().open()
@@ -123,8 +130,10 @@ final class Census {
             && copy.holding().filter(then -> then.damaged() == now.damaged()).isPresent());
   }
 
-  /// Runs a routine count unless the throttle forbids it. A failed count starts no pause. Its
-  /// volume would still be first in line after the pause, so no other volume would ever be counted.
+  /// Runs a routine count, unless the pause after the previous one hasn't ended.
+  ///
+  /// A failed count doesn't start a pause. If it did, the same volume would be first in line after
+  /// every pause, and no other volume would ever be counted.
   private void countUnlessBackingOff(VolumeStatus status) {
     long startNanos = clock.nanoTime();
     if (startNanos - pauseEndNanos >= 0 && !Thread.currentThread().isInterrupted()) {
@@ -150,8 +159,8 @@ final class Census {
                     .isPresent());
   }
 
-  /// Whether a copy is unchanged since its count, ignoring new writes to an open volume that was
-  /// complete.
+  /// Whether a copy is unchanged since its count. If the copy was complete and still accepts
+  /// writes, newly written chunks don't count as a change.
   private static boolean unchanged(CensusResult.Copy copy, Optional<Inventory.Holding> now) {
     Optional<Inventory.Holding> then = copy.holding();
     if (!copy.complete() || then.isEmpty() || now.isEmpty() || !now.get().epoch().open()) {

@@ -43,6 +43,8 @@ public final class ChunkReplacementBarrier {
     }
   }
 
+  /// Whether every master has the log entry at `index`. A master has it if it lacks no more entries
+  /// than have been applied since.
   private boolean allHave(long index) {
     long laterEntries = term.appliedIndex() - index;
     return masters.get().stream().allMatch(master -> master.missingEntries() <= laterEntries);

@@ -17,9 +17,10 @@ import java.util.Map;
 /// @param referenced the chunks that versions and jobs reference
 /// @param held the intact chunks on each node
 record ChunkSurvey(ChunkSet referenced, Map<NodeId, ChunkSet> held) {
-  /// Queries the catalog first and then the nodes, so that a chunk committed in between can't
-  /// appear to be missing. A chunk freed in between can, so any difference is checked with a second
-  /// catalog query.
+  /// Takes a survey. It queries the catalog first and then the nodes, so that a chunk that is
+  /// committed in between doesn't appear to be missing. A chunk that is freed in between does
+  /// appear to be missing. If any node lacks a chunk, the catalog is therefore queried again, and
+  /// only the chunks in both results count as referenced.
   static ChunkSurvey take(
       Volume volumeRow, List<StorageHost> hosts, Catalog catalog, StorageControl storage) {
     VolumeId volume = volumeRow.id();
@@ -35,6 +36,7 @@ record ChunkSurvey(ChunkSet referenced, Map<NodeId, ChunkSet> held) {
         differs ? referenced.intersection(named(volume, catalog)) : referenced, held);
   }
 
+  /// Returns the volume's chunks that a file version or a job references.
   static ChunkSet named(VolumeId volume, Catalog catalog) {
     return ChunkSet.fromPages(after -> catalog.query(new CatalogQuery.ListChunks(volume, after)));
   }
@@ -67,8 +69,8 @@ record ChunkSurvey(ChunkSet referenced, Map<NodeId, ChunkSet> held) {
     hosts.forEach(host ->
         copies.put(
             host.id(), CensusResult.Copy.at(host, volumeRow, referenced, heldBy(host.id()))));
-    // A write is acknowledged only once all members have it, so only these chunks can still be
-    // committed.
+    // A write is acknowledged only once all members have its chunk, so only chunks that are on
+    // every member can still be committed.
     ChunkSet acknowledged =
         volumeRow.members().stream()
             .filter(held::containsKey)

@@ -27,10 +27,13 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Frees a cluster's unreferenced chunks. Garbage, which has lost its last reference, is freed
-/// after a minute unless it is still being read. Orphans, which nodes hold although the catalog
-/// doesn't know them, are freed after a day. A lost member keeps its copies, and when it returns
-/// they are found as orphans by the `Census`, which compares each node's chunks with the catalog.
+/// Frees a cluster's unreferenced chunks, of which there are two kinds. *Garbage* is a chunk that
+/// has lost its last reference. It is freed after a minute, unless it is still being read. An
+/// *orphan* is a chunk that a node holds although the catalog doesn't know it. It is freed after a
+/// day.
+///
+/// A node that is lost at the time keeps its copies of the freed chunks. When it returns, the
+/// `Census`, which compares each node's chunks with the catalog, finds them as orphans.
 ///
 /// Not thread-safe, except for [#keep].
 final class ClusterGarbageCollector {
@@ -113,6 +116,9 @@ final class ClusterGarbageCollector {
     }
   }
 
+  /// Frees orphans after the catalog has *condemned* them, which stops any later commit from
+  /// referencing them. Nothing is freed while a long workflow step is running, because its
+  /// uncommitted output looks like orphans.
   private void freeOrphans(VolumeId volume, ChunkSet chunks) {
     if (LongStepProtection.hasLongRunningSteps(catalog, clock)) {
       return; // A later census finds the chunks again, if they are still orphans.
@@ -123,9 +129,10 @@ final class ClusterGarbageCollector {
     }
   }
 
-  /// Frees chunks on the members that are neither lost nor failing.
+  /// Frees chunks on the volume's members, except those that are lost or whose copy is read-only.
   ///
-  /// @return false if it should be retried later
+  /// @return false if it should be retried later, because a member isn't ready, a call failed, or
+  ///   another operation has reserved (claimed) the volume
   private boolean free(VolumeId volume, Collection<ChunkId> chunks) {
     Volume row = volumeTable.find(volume).map(VolumeStatus::volume).orElse(null);
     if (row == null) {

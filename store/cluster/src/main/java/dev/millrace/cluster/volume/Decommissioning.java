@@ -16,6 +16,12 @@ import java.util.stream.Stream;
 
 /// Lets nodes leave the cluster without losing data. It checks whether a removal or a drain (moving
 /// a node's data to other nodes) is safe, and marks drains as finished. Thread-safe.
+///
+/// Data is stored in *volumes*, which are groups of chunks. The nodes that should store a volume
+/// are its *members*. A node's *standing* says whether it is serving, draining or drained, and its
+/// *inventory* is its own report of its disks and volumes. A volume is *claimed* while background
+/// work runs on it, and its `demand().lost()` is true if a user's file is missing one of its
+/// chunks.
 final class Decommissioning {
   private final MemberRegistry memberRegistry;
   private final VolumeTable volumeTable;
@@ -70,8 +76,11 @@ final class Decommissioning {
     }
   }
 
-  /// Returns advice on removing the node without a replacement, or an empty string if the cluster
-  /// wouldn't survive that. A master must give up its vote while it is still running, or stopping
+  /// Returns advice on removing the node without a replacement. Returns an empty string if the
+  /// cluster couldn't work without it, because no other node accepts writes or it is the only
+  /// gateway.
+  ///
+  /// For a master, the advice is to remove its vote while it is still running. Otherwise, stopping
   /// one of two masters would lose the quorum.
   private String fewerCopiesAdvice(Member leaving, StorageHosts hosts) {
     boolean otherGateway =
@@ -112,6 +121,9 @@ final class Decommissioning {
         .filter(status -> status.volume().state() != Volume.State.LOST || !status.isUnused());
   }
 
+  /// Fails unless the node can be removed without losing data. A node that still holds copies can
+  /// be removed only if the operator has declared it `lost`, it really doesn't respond, and it
+  /// can't hold the last copy of anything.
   void checkRemoval(NodeId node, boolean lost) {
     volumeTable.reload();
     StorageHosts hosts = storage.hosts();
@@ -153,6 +165,9 @@ final class Decommissioning {
     }
   }
 
+  /// Whether removing the node might lose a chunk. A volume is safe if enough other members have
+  /// complete copies. It is also safe if the node is already lost, and a finished count that
+  /// reflects this has found no lost file in the volume.
   private boolean mayHoldLastCopy(StorageHost host) {
     StorageHosts hosts = storage.hosts();
     boolean ledgerReflectsLoss = host.lostOrGone() && !ledger.read().counting();
@@ -170,8 +185,8 @@ final class Decommissioning {
     return false;
   }
 
-  /// Fails if any erasure-coded volume has lost files, because this node may be a former member
-  /// that still has the shards they need.
+  /// Fails if any erasure-coded volume has lost files. This applies even if the node isn't a member
+  /// of that volume, because it may be a former member that still has the missing shards.
   private void refuseLastShards(StorageHost host) {
     if (volumeTable.all().stream()
         .anyMatch(status -> status.volume().striped() && status.demand().lost())) {

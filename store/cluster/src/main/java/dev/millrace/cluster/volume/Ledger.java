@@ -29,12 +29,15 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Maintains the redundancy ledger: the counts of versions that are below target, at risk or lost.
-/// It serves both clusters and standalone nodes. Thread-safe.
+/// Maintains the redundancy ledger: the counts of file versions that are below their target number
+/// of copies, at risk or lost. It serves both clusters and standalone nodes. Thread-safe.
 ///
-/// The [Census] determines which chunks are missing from each volume. To find the affected
-/// versions, the ledger pages through all versions. It does so only if they or their copies have
-/// changed, and if there are many versions, it pauses between counts:
+/// The [Census] determines which chunks are missing from each volume (group of chunks). To find the
+/// affected versions, the ledger pages through all versions, which is called a *count*. A count is
+/// repeated only if the versions or their copies have changed.
+///
+/// A count can take a long time if there are many versions, so the ledger then pauses between
+/// counts. The pause depends on what has changed:
 ///
 /// | what has changed | pause, as a multiple of a count's duration |
 /// |---|---|
@@ -58,7 +61,7 @@ final class Ledger {
     /// A number that changes whenever the catalog does.
     long catalogRevision();
 
-    /// Returns the number of failure domains that have a voter that isn't lost.
+    /// Returns the number of failure domains that have a voting master that isn't lost.
     int masterDomains();
 
     /// Looks up a chunk's volume, which may have been created after the count began.
@@ -102,8 +105,8 @@ final class Ledger {
       List<NodeId> lost,
       Map<BucketName, StoragePolicy> policies,
       Map<VolumeId, VolumeDeficit> deficitsByVolume) {
-    /// Returns the parts of the basis in which a change triggers a count immediately, even in a
-    /// large store.
+    /// Returns the parts of the basis that are urgent: if one of them changes, even a large store
+    /// is recounted after the shortest pause.
     List<Object> urgentParts() {
       return List.of(
           domains,
@@ -127,7 +130,11 @@ final class Ledger {
 
   /// Describes a volume that isn't known to have all its copies.
   ///
-  /// @param gaps the missing chunks of each member that isn't lost, or empty if they are unknown
+  /// @param gaps the missing chunks of each member node that isn't lost. A value is empty if that
+  ///   node's copy hasn't been verified
+  /// @param settled whether the volume is waiting for a change of policy, and can no longer receive
+  ///   chunks from writers
+  /// @param endangered whether some chunk may have too few copies or shards to be read
   private record VolumeDeficit(
       VolumeId volume, Map<NodeId, Optional<Gap>> gaps, boolean settled, boolean endangered) {}
 
@@ -137,6 +144,8 @@ final class Ledger {
   }
 
   /// The result of the latest count, and what it was based on.
+  ///
+  /// @param index the catalog's revision when the count began
   private record LastCount(
       Basis basis,
       long index,

@@ -26,14 +26,16 @@ import java.util.function.BiConsumer;
 /// An age is the sum of the times that successive leaders measured on their monotonic clocks, so it
 /// is never too high, whatever happens to the wall clocks. While there are orphans, the leader
 /// saves their ages in the catalog once an hour, as an [OrphanNote]. The next leader continues from
-/// those ages, unless the catalog has been restored in between (a new lineage), because that may
-/// have lost the commits that referenced the chunks.
+/// those ages.
+///
+/// The saved ages are ignored if the catalog has been restored since, which shows as a different
+/// `lineage`. A restore may have lost the commits that referenced the chunks.
 ///
 /// [#recordUnreferenced] is thread-safe, but only one thread may call [#step].
 final class OrphanAges {
-  /// The name of the lease row whose holder field stores the [OrphanNote]. Masters on earlier
-  /// releases store such a row and ignore it, and its epoch prevents a delayed command from
-  /// overwriting a newer note.
+  /// The name of the catalog's lease row that stores the [OrphanNote], in its holder field. A lease
+  /// row is used because masters on earlier releases can store one while ignoring it. Its epoch
+  /// also prevents a delayed command from overwriting a newer note.
   private static final String ROW = "orphans";
 
   /// How often the ages are saved. A leader change loses at most this much of an age.

@@ -31,7 +31,8 @@ final class RedundancyCount {
   /// The maximum number of lost versions that are listed by name.
   private static final int MAX_LISTED_LOSSES = 10;
 
-  /// Inline versions, whose bytes are in the catalog, never require more masters than this.
+  /// The number of masters that is always enough for an inline version, whose bytes are stored in
+  /// the catalog itself.
   private static final int ENOUGH_MASTERS = 3;
 
   /// The state of a chunk or a version, from best to worst.
@@ -270,12 +271,18 @@ final class RedundancyCount {
         policies(tally), tally.userPolicies, tally.fingerprint, settled, tally.lost);
   }
 
-  /// Chooses the policies that a volume must satisfy, when some of its versions need replication
-  /// and others erasure coding (stripes).
+  /// Chooses the policies that a volume must satisfy. A volume is either replicated or
+  /// erasure-coded (striped), but its versions may belong to buckets that need different forms. The
+  /// cases are:
   ///
-  /// If a user bucket needs the volume's current form, the volume keeps it, and the other versions
-  /// are rewritten elsewhere. Until then, a replicated volume must have enough copies for those
-  /// versions too. System buckets accept stripes that survive as many failures as their own policy.
+  /// 1. The volume is striped under a policy that one of its user buckets has. It stays as it is.
+  /// 2. All its user buckets want stripes. Only the striped policies apply.
+  /// 3. Otherwise, all policies apply, and each striped policy also adds the replication that
+  ///    survives as many failures. A replicated volume then has enough copies for the versions that
+  ///    want stripes, until those are rewritten elsewhere.
+  ///
+  /// The first two cases require that the stripes survive as many failures as the policies of the
+  /// system buckets in the volume.
   private Set<StoragePolicy> policies(VolumeTally tally) {
     StoragePolicy layout = tally.layout;
     if (isErasureCoded(layout)

@@ -12,9 +12,9 @@ import java.util.Set;
 /// @param userBucketPolicies the unmodified policies of the user buckets that have chunks in the
 ///   volume
 /// @param fingerprint a hash that changes when versions are added or removed
-/// @param settledEpoch present if, before the scan, the volume was known to have no chunk that a
-///   writer could still commit ([CensusResult#settled]), which proves that no version was missed.
-///   The value is the volume's epoch at that time
+/// @param settledEpoch the volume's epoch before the scan, if the volume was settled by then
+///   ([CensusResult#settled]). No writer can commit another chunk to a settled volume, so this
+///   proves that the scan missed no version
 /// @param lost whether a user's version is missing a chunk from this volume
 record RedundancyDemand(
     Set<StoragePolicy> policies,

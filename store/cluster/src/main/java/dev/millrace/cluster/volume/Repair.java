@@ -28,13 +28,18 @@ import org.slf4j.LoggerFactory;
 /// the next plan starts from the volume's actual state.
 ///
 /// 1. The volume is closed to writes and gets a new epoch, through the Raft log.
-/// 2. All its copies are fenced, so that no write from an older epoch can be acknowledged.
+/// 2. All its copies are *fenced* by calling `seal`, so that no write from an older epoch can be
+///    acknowledged.
 /// 3. The members pull the chunks that they lack, including uncommitted ones.
-/// 4. The members list their chunks (a *census*), which verifies that they have them.
+/// 4. The members list their chunks (a *census*, collected in a `ChunkSurvey`), which verifies that
+///    they have them.
 /// 5. The member list is replaced, through the Raft log. This fails if the volume's catalog row has
 ///    changed since step 1.
-/// 6. Only then are other copies deleted. Any chunk that exists only there is first marked as
-///    *condemned* in the catalog, so that no file can be committed with it.
+/// 6. Only then are the other copies, on the move's `dropped` nodes, deleted. Any chunk that exists
+///    only there is first marked as *condemned* in the catalog, so that no file can be committed
+///    with it.
+///
+/// For a move that involves erasure coding, `StripeRepair` takes over after step 1.
 ///
 /// Only one thread may call [#run]; the other methods are thread-safe.
 final class Repair {
@@ -146,8 +151,8 @@ final class Repair {
                 move.receivers().contains(host)
                     || (host.takesWrites() && !host.hasReadOnlyCopy(volume)))
             .toList();
-    // A new member verifies all its chunks by reading them. At least one member must do so before
-    // any copy is deleted.
+    // At least one member must verify all its chunks by reading them before any copy is deleted.
+    // New members always do. If there are none, the first member does.
     List<StorageHost> verifying =
         move.members().stream().filter(host -> !row.members().contains(host.id())).toList();
     if (verifying.isEmpty() && !move.dropped().isEmpty()) {
@@ -180,6 +185,8 @@ final class Repair {
     return after;
   }
 
+  /// Has a member pull these chunks from the sources that hold them, and then fences it again. If
+  /// copies are going to be deleted, fails if the member lists a chunk that couldn't be pulled.
   private void fill(NodeId member, Volume row, ChunkSet chunks, ChunkSurvey survey) {
     if (chunks.isEmpty() && row.members().contains(member)) {
       return;

@@ -27,9 +27,14 @@ import java.util.stream.Stream;
 /// 2. strays, which are not members but already hold most of its chunks;
 /// 3. other nodes, drawn at random according to their free space.
 ///
-/// A member that should leave stays until it has a replacement. For example, a volume is on nodes
-/// A, B and C, and C is gone. If a fourth node D has space, the volume is copied to it, and the
-/// members become A, B and D. Otherwise C remains a member, and nothing is copied when it returns.
+/// A *lost* node has stopped responding but may return, while a *gone* node isn't expected back. A
+/// member that should leave stays until it has a replacement. For example, a volume is on nodes A,
+/// B and C, and C is gone. If a fourth node D has space, the volume is copied to it, and the
+/// members become A, B and D. Otherwise C remains a member, so nothing has to be copied if it does
+/// return.
+///
+/// A volume's `unreadableCount` is the number of its chunks that have no good copy anywhere. A node
+/// that lacks no more chunks than that has everything that can be copied to it.
 ///
 /// [StripePlanner] plans the moves of erasure-coded (striped) volumes, and this class schedules
 /// both kinds.
@@ -151,6 +156,11 @@ final class RepairPlanner {
     return planReplicatedMove(status).or(() -> stripePlanner.move(status));
   }
 
+  /// Plans the move of a replicated volume. Nothing is planned until every member is either lost,
+  /// or ready with a census of its chunks. Current members are kept in addition to the ideal ones
+  /// if they are needed to reach the target, may hold the last copy of a chunk, or are ready while
+  /// the ideal members aren't all reliable. Copies are dropped only if the ideal members reach the
+  /// target and are all reliable.
   private Optional<VolumeMove> planReplicatedMove(VolumeStatus status) {
     List<StorageHost> members = hosts.members(status.volume());
     List<StorageHost> sources = sources(status);

@@ -50,7 +50,8 @@ final class Repairs {
 
   /// A move whose nodes are busy.
   ///
-  /// @param safety orders the moves by urgency; the lowest value goes first
+  /// @param safety the number of further failures after which the volume would lose data. The move
+  ///   with the lowest value goes first
   private record Waiting(int safety, VolumeId volume, long bytes) {}
 
   private record Backlog(int volumes, long bytes) {}

@@ -75,8 +75,9 @@ final class StorageControl {
     this.table = new StorageHostTable(repairAfter, clock::stretch);
   }
 
-  /// Returns a snapshot of the storage nodes. A node that is still joining and has no volumes is
-  /// left out, so that it doesn't raise the target number of copies yet.
+  /// Returns a snapshot of the storage nodes. If any node's state has changed since the last
+  /// snapshot, it also marks all volumes as changed. A node that is still joining and has no
+  /// volumes is left out, so that it doesn't raise the target number of copies yet.
   synchronized StorageHosts hosts() {
     List<Member> storing =
         members.get().stream()

@@ -71,6 +71,12 @@ final class StorageHostTable {
     return new StorageHost(member, presence(now, member, row), row.inventory);
   }
 
+  /// Decides a node's presence, and notes when it was last present and last ready.
+  ///
+  /// A node is READY if it is running (`Liveness.OPEN`), has reported its inventory, and isn't
+  /// being avoided after a failure. Otherwise it is DOUBTFUL for as long as writers wait, and then
+  /// AWAY. A node that is lost, or has long been unresponsive, is LOST. It becomes GONE after
+  /// `repairAfter`, or at once if it is no longer in service.
   private Presence presence(long now, Member member, Row row) {
     if (member.liveness() == Liveness.LOST
         || (member.liveness() == Liveness.OPEN

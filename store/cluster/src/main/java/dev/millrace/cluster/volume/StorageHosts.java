@@ -52,8 +52,9 @@ final class StorageHosts {
     return partitions;
   }
 
-  /// Returns the nodes as one writer should see them. Nodes that it can't reach are marked AWAY, as
-  /// are slow nodes, unless they are needed for the policy's minimum.
+  /// Returns the nodes as one writer should see them. Nodes that the writer can't reach are marked
+  /// AWAY. So are nodes with a very slow network link or an unresponsive disk, unless the policy's
+  /// minimum number of copies can't be reached without them.
   StorageHosts seenBy(NodeId writer, StoragePolicy policy) {
     StorageHosts reached = without(partitions.of(writer)::contains);
     StorageHosts quick = reached.without(node -> partitions.holdsBack(node, writer));
@@ -132,8 +133,8 @@ final class StorageHosts {
         .orElse(0);
   }
 
-  /// Returns every copy and shard of a volume on any node, whether or not it is a member. Copies
-  /// come first.
+  /// Returns every copy and shard of a volume on any node, whether or not that node is a member.
+  /// Copies come first.
   List<VolumePart> parts(VolumeId volume) {
     Stream<VolumePart> copies =
         where(host -> host.holding(volume).isPresent()).stream()
@@ -185,8 +186,8 @@ final class StorageHosts {
   }
 
   /// Chooses the members for a policy by taking the first node of each failure domain, up to the
-  /// target. Two members share a domain only if the policy needs more copies than there are
-  /// domains, and never in a stripe.
+  /// target number. Two members share a domain only if the policy needs more copies than there are
+  /// domains. The members of an erasure-coded volume never do.
   ///
   /// @param preferred the candidates, best first
   List<StorageHost> spreadOverDomains(StoragePolicy policy, List<StorageHost> preferred) {

@@ -16,8 +16,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Turns the state of the storage nodes and the ledger's figures into `health` problems, each with
-/// advice for the operator. The ledger ([Ledger]) counts the versions that have too few copies, are
-/// at risk or are lost. While it is `counting`, its figures are provisional.
+/// advice for the operator. A `Problem` whose last argument is true is only a *reminder*, which
+/// doesn't make the cluster unhealthy.
+///
+/// The ledger ([Ledger]) counts the versions that have too few copies, are at risk or are lost.
+/// While it is `counting`, its figures are provisional. *Inline* versions are small files whose
+/// contents are in the catalog, so their copies are on the masters.
 final class StorageProblems {
   private static final int HEAP_REMINDER_PERCENT = 80;
 

@@ -22,17 +22,20 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Plans the next repair or conversion (a *move*) for a volume that is erasure-coded, or is being
-/// converted to erasure coding. Each *member* node of such a volume stores the shards for one
-/// position in the stripe. A *part* is what one node stores of a volume, whether shards or a full
-/// copy. Not thread-safe.
+/// Plans the next repair or conversion (a *move*) for a volume that is erasure-coded (*striped*),
+/// or is being converted to erasure coding. Not thread-safe.
 ///
-/// It chooses the first of these that is both needed and possible:
+/// A volume is a group of chunks. Each of its *member* nodes stores the shards for one position in
+/// the stripe. A *part* is what one node stores of a volume, whether shards or a full copy, and
+/// `stored` is the id under which the node keeps it. To *fill* a part is to give it the chunks that
+/// it lacks. A *census* is a count of the chunks that each node has.
+///
+/// The planner chooses the first of these that is both needed and possible:
 /// 1. Repair. A position in the stripe gets a new member if it has none or its member must leave,
 ///    and a member gets the shards that it lacks.
 /// 2. Conversion to another policy.
-/// 3. Deletion of strays (parts that belong to no member), after the members have copied what they
-///    need from them.
+/// 3. Deletion of *strays* (parts that belong to no member), after the members have copied what
+///    they need from them.
 ///
 /// No two members of a stripe share a failure domain. A member stays until its replacement has its
 /// shards.
@@ -69,8 +72,11 @@ final class StripePlanner {
   }
 
   /// Whether a volume may be converted to another policy. It must have no unreadable chunks, and no
-  /// lost member that may still return. Its redundancy may be lowered only when no upload in
-  /// progress, which was promised the higher redundancy, can still be committed to it.
+  /// lost member that may still return.
+  ///
+  /// A conversion to a policy that survives fewer losses must also wait for the uploads in
+  /// progress, because they were promised the higher redundancy. It may start once the volume is
+  /// *settled* in its current epoch, which means that no writer can still commit a chunk to it.
   private boolean mayConvert(VolumeStatus status, StoragePolicy next) {
     StoragePolicy now = status.volume().policy();
     boolean lower =
@@ -118,9 +124,13 @@ final class StripePlanner {
         : Optional.of(move(status, volume.next(volume.state(), members), filled));
   }
 
+  /// Whether a member can keep its position in the stripe. It must be in service, and either ready
+  /// or lost but expected back. Its shards must be writable, and it must not share a failure domain
+  /// with an earlier member. If it lacks shards that can be rebuilt, it also needs space for them.
   private boolean canStay(
       VolumeStatus status, Shard shard, StorageHost member, List<NodeId> members) {
-    // While files are unreadable, don't wait for a lost member if a stray has its shards.
+    // Normally, wait for a lost member to return. Don't wait if some chunks are unreadable and
+    // another ready node has that member's shards.
     boolean awaited =
         member.presence() == StorageHost.Presence.LOST
             && (status.unreadableCount() == 0 || !isOnReadyNode(shard));
@@ -228,8 +238,9 @@ final class StripePlanner {
         : Optional.of(move(status, next, VolumePart.of(next)));
   }
 
-  /// Chooses a node for each position in the stripe, as far as nodes are available. Nodes keep the
-  /// shards that they received in an earlier attempt.
+  /// Chooses a node for each position in the stripe, as far as nodes are available. The first pass
+  /// picks only nodes that already hold a position's shards from an earlier attempt. The second
+  /// pass gives the remaining positions to any suitable nodes.
   private List<NodeId> place(Volume next, StoragePolicy.Erasure policy) {
     Map<Integer, NodeId> members = new TreeMap<>();
     Set<String> taken = new HashSet<>();
@@ -335,11 +346,11 @@ final class StripePlanner {
   }
 
   /// Whether a move may delete a stray at its end. All parts that replace the stray must be filled
-  /// in this move, because that verifies them.
+  /// in this move, because filling them also verifies them.
   ///
-  /// For example, with `erasure(2,1)` an old shard 1 goes when the member at position 1 is filled.
-  /// A whole copy goes when all three members are filled. It stays while the volume has only two
-  /// members.
+  /// For example, with `erasure(2,1)` an old shard 1 is deleted when the member at position 1 is
+  /// filled. A full copy is deleted when all three members are filled, so it is kept while the
+  /// volume has only two members.
   private boolean mayDrop(VolumePart stray, Volume next, List<VolumePart> filled) {
     List<VolumePart> replacements = StripeMove.replacementsFor(next, stray);
     if (!filled.containsAll(replacements)) {

@@ -18,9 +18,11 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// Executes one planned repair or conversion of an erasure-coded volume ([StripeMove]), following
-/// the same steps as a [Repair]. A *part* (`VolumePart`) is what one node stores of the volume: one
-/// shard of each chunk, or a full copy. A member copies the shards that another node still has, and
-/// reconstructs the rest. An instance is used once, by one thread.
+/// the same steps as a [Repair]. An instance is used once, by one thread.
+///
+/// A *part* (`VolumePart`) is what one node stores of the volume: one shard of each chunk, or a
+/// full copy. To *fill* a part, its node copies the shards that another node still has, and
+/// reconstructs the rest. A chunk is *referenced* if a file version or a job uses it.
 final class StripeRepair {
   /// Limits the batch size, because a node decodes one chunk at a time and must complete each batch
   /// within a minute.
@@ -73,7 +75,8 @@ final class StripeRepair {
         unreadable <= (converts ? 0 : knownUnreadable), "more chunks are damaged than was known");
     failed.forEach((part, chunks) -> {
       ChunkSet due = wanted.plus(after.referenced()).intersection(after.obtainable(part));
-      // A disk with intermittent faults may list a chunk that it has just failed to read.
+      // Count the chunks that `fill` failed on as missing, even if the node now lists them. A disk
+      // with intermittent faults may list a chunk that it has just failed to read.
       require(
           due.minus(after.chunksIn(part).minus(chunks)).isEmpty(),
           "node " + part.node().brief() + " still lacks chunks");
@@ -92,8 +95,8 @@ final class StripeRepair {
         .forEach(part -> storage.serviceOf(part.node()).drop(part.stored(), next.epoch()));
   }
 
-  /// Gives a part the chunks that it lacks. A new member also verifies all chunks that it has, as
-  /// does any member if the move deletes a part.
+  /// Gives a part the chunks that it lacks. The part's existing chunks are verified too if it
+  /// belongs to a new member, or if the move deletes any part.
   ///
   /// @return the chunks that the part should have, but could neither read nor obtain
   private ChunkSet fill(VolumePart part, Volume volume, ChunkSet wanted, StripeSurvey survey) {
@@ -178,8 +181,9 @@ final class StripeRepair {
     return missing;
   }
 
-  /// Checks that a part can safely be deleted. Any uncommitted chunk that only this part has is
-  /// condemned, which means that the catalog will refuse to commit it.
+  /// Fails unless a part can safely be deleted. If the part is damaged, its replacements must have
+  /// every referenced chunk. Any chunk that only this part has must be uncommitted. Such a chunk is
+  /// *condemned*, which means that the catalog will refuse to commit it.
   private void requireSafeToDelete(
       VolumePart part, Volume next, StripeSurvey before, StripeSurvey after) {
     ChunkSet replaced = after.chunksInAll(StripeMove.replacementsFor(move.next(), part));

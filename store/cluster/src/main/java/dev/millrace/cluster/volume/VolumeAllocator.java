@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
 /// of chunks stored on the same nodes (its members), and it is open while it accepts new chunks.
 /// Thread-safe.
 ///
-/// A volume gets fewer members than its policy requires only while too few failure domains accept
-/// writes. If a needed node is only briefly unresponsive, the writer is told to retry (UNAVAILABLE)
-/// instead.
+/// If too few failure domains accept writes, a volume is opened with fewer members than its policy
+/// requires. But if a needed node is only briefly unresponsive, the writer is told to retry
+/// (UNAVAILABLE) instead.
 final class VolumeAllocator implements VolumeLeases {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeAllocator.class);
 
@@ -167,9 +167,10 @@ final class VolumeAllocator implements VolumeLeases {
     List<StorageHost> members = new ArrayList<>(requirement.chooseMembers(idle, random));
     int writerPosition = writer.map(StorageHosts.ids(members)::indexOf).orElse(-1);
     if (writerPosition >= 0 && requirement.policy() instanceof StoragePolicy.Erasure erasure) {
-      // Give the writer's own node the last data shard, which is sent at the same time as the
-      // parity. Sending both would saturate the writer's network link, and delay the
-      // acknowledgements for its own input.
+      // Give the writer's own node the last data shard, so that this shard needn't cross the
+      // network. It is sent at the same time as the parity. Sending both over the network would
+      // saturate the writer's link, and delay the acknowledgements for the data that the writer is
+      // receiving.
       Collections.swap(members, writerPosition, erasure.data() - 1);
     }
     return offer(() -> {
@@ -204,9 +205,10 @@ final class VolumeAllocator implements VolumeLeases {
     return volume;
   }
 
-  /// Handles a failed write. An error returned by the member closes the volume at once. A lack of
-  /// response may be the writer's fault, so it closes the volume only on a second report, or if the
-  /// leader has also found the member unresponsive.
+  /// Handles a failed write. A disk error, a full volume or a stale epoch closes the volume at
+  /// once, and BUSY is ignored. Any other failure, such as a lack of response, may be the writer's
+  /// fault. It closes the volume only on a second report, or if the leader has also found that the
+  /// member isn't ready.
   @Override
   public void reportFailure(VolumeLease lease, NodeId member, ErrorCode reason) {
     Offer offer = offers.get(lease.volume().id());

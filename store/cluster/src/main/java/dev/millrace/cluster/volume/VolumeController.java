@@ -312,8 +312,9 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
   }
 
   /// Returns the volumes that can't be converted between replication and erasure coding, because
-  /// some of their versions need the current form. Each is mapped to the policies that it therefore
-  /// doesn't meet. The chunks of buckets with those policies must be rewritten into other volumes.
+  /// some of the file versions in them need the current form. Each volume is mapped to the policies
+  /// that it therefore doesn't meet. The chunks of buckets with those policies must be rewritten
+  /// into other volumes.
   public Map<VolumeId, Set<StoragePolicy>> displacedPolicies() {
     return displaced.get();
   }

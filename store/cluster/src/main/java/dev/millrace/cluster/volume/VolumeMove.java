@@ -14,8 +14,8 @@ import java.util.Optional;
 /// @param sources the nodes that have a copy, best first
 /// @param dropped the nodes whose copies are deleted at the end
 /// @param bytes the estimated amount of data to copy
-/// @param stripes present if erasure-coded shards are involved. It then defines the move, and the
-///   lists above only identify the nodes that are kept busy
+/// @param stripes the plan for erasure-coded shards, if any are involved. If present, it defines
+///   the move, and the lists above only record which nodes are busy with it
 record VolumeMove(
     VolumeStatus status,
     StoragePolicy policy,

@@ -67,8 +67,9 @@ record VolumeRequirement(
         && hosts.copies(policy, hosts.members(volume)) == copies;
   }
 
-  /// Returns the nodes that have more disks than open volumes. Returns none while the target can't
-  /// be met, because each extra volume would need a repair later.
+  /// Returns the nodes that have more disks with free space than they have open volumes, so that
+  /// another volume would put an idle disk to use. Returns none while the policy's target number of
+  /// copies can't be reached, because each extra volume would need a repair later.
   List<StorageHost> nodesWithIdleDisks(List<Volume> open) {
     return copies < hosts.targetCopies(policy) || !nodes.stream().allMatch(StorageHost::ready)
         ? List.of()

@@ -19,6 +19,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Everything that the leader knows about one volume, a group of chunks stored on the same nodes.
+/// Those nodes are the volume's *members*. A chunk is *referenced* if the catalog still uses it.
+///
+/// A volume has one storage policy, but the file versions in it may require different ones. Meeting
+/// a policy needs a *conversion* if chunks must be split into erasure-coded shards or reassembled
+/// from them.
 ///
 /// @param volume the volume's catalog record
 /// @param census the result of the last census, which compares the chunks on the nodes with the
@@ -29,8 +34,9 @@ record VolumeStatus(Volume volume, Optional<CensusResult> census, RedundancyDema
     return volume.id();
   }
 
-  /// Returns the census result for a node's copy. It is empty if the node wasn't counted, or may
-  /// have lost chunks since.
+  /// Returns the census result for a node's copy. It is empty if the census didn't include the
+  /// node, or if the node's inventory revision has changed since, which means that it may have lost
+  /// chunks.
   Optional<CensusResult.Copy> censusOfCopy(StorageHost host) {
     return census
         .map(result -> result.copies().get(host.id()))
@@ -127,8 +133,9 @@ record VolumeStatus(Volume volume, Optional<CensusResult> census, RedundancyDema
         : Optional.empty();
   }
 
-  /// Returns the policies whose versions must be moved out of the volume, because other versions
-  /// need its current form.
+  /// Returns the policies that this volume can't meet, because they would need a conversion while
+  /// other versions need the volume's current form. The versions with these policies must be moved
+  /// to other volumes.
   Set<StoragePolicy> displacedPolicies(StorageHosts hosts) {
     return conversionTarget(hosts).isPresent()
         ? Set.of()
@@ -150,8 +157,9 @@ record VolumeStatus(Volume volume, Optional<CensusResult> census, RedundancyDema
         .orElse(volume.policy());
   }
 
-  /// Returns the policy to apply now. Redundancy is lowered only once no version that was promised
-  /// more can still be committed to the volume.
+  /// Returns the policy to apply now. A change that lowers redundancy is delayed while a writer
+  /// could still commit a version that was promised the higher redundancy. That is ruled out once
+  /// the demand's `settledEpoch` equals the volume's current epoch.
   StoragePolicy policyToApply(StorageHosts hosts) {
     StoragePolicy demanded = demandedPolicy(hosts);
     boolean lower = hosts.targetCopies(demanded) < hosts.targetCopies(volume.policy());
@@ -160,8 +168,9 @@ record VolumeStatus(Volume volume, Optional<CensusResult> census, RedundancyDema
         : volume.policy();
   }
 
-  /// Returns how far the volume falls short of a policy's copies, if at all. As with a write, a
-  /// member that is temporarily unavailable doesn't count.
+  /// Returns how far the volume falls short of the copies or shards that a policy requires, or
+  /// empty if it has them all. As with a write, a member that is temporarily unavailable doesn't
+  /// count as a copy. A member does count if it lacks only chunks that are unreadable everywhere.
   Optional<Shortfall> shortfall(StoragePolicy targetPolicy, StorageHosts hosts) {
     boolean shards = targetPolicy instanceof StoragePolicy.Erasure;
     if (StoragePolicy.needsConversion(volume.policy(), targetPolicy)) {

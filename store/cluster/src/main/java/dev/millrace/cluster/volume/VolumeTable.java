@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The leader's in-memory table of volumes (groups of chunks stored on the same nodes). For each it
-/// holds the catalog record, called its row, and the result of the last `Census` of its chunks.
-/// Changes to rows go through the Raft log. Thread-safe.
+/// holds the catalog record, called its *row*, and the result of the last `Census` of its chunks.
+/// Changes to rows go through the Raft log, and each one increases the row's *epoch* (its version
+/// number). Thread-safe.
 final class VolumeTable {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeTable.class);
 
@@ -166,8 +167,9 @@ final class VolumeTable {
     return cacheAndLog(next);
   }
 
-  /// Replaces a row, and raises its epoch above any that a node has seen. Nodes can be ahead of the
-  /// catalog if it was restored.
+  /// Replaces a row, and then keeps increasing its epoch until it is higher than any epoch that a
+  /// storage node has seen for the volume. Nodes can be ahead of the catalog if the catalog was
+  /// restored.
   Volume advance(Volume next, StorageHosts hosts) {
     long highestEpochAtNodes = hosts.highestEpoch(next.id());
     Volume row = change(next);

@@ -35,8 +35,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// The list of everything that has been erased. Each entry, called a *mark*, is a hash
-/// ([ErasureHashes]) with the time of its erasure. Immutable. See decision 91.
+/// The list of everything that has been erased. Immutable. See decision 91.
+///
+/// Each entry, called a *mark*, is a hash ([ErasureHashes]) with the time of its erasure. The hash
+/// can identify a version, a version's stored data, a job or a name. A name's mark covers the
+/// versions stored under that name up to the time of the erasure. Other marks record exemptions,
+/// for versions and names that an erasure *spared* (deliberately left in place).
 ///
 /// In the catalog, each mark is a general record whose value is its time in decimal. The serialized
 /// form has this layout, with big-endian numbers:
@@ -144,9 +148,9 @@ public final class ErasedList {
     return new ErasedList(both);
   }
 
-  /// Returns the erasures that `older` lacks. Apply only these to the catalog that `older` came
-  /// from, so that a wrong clock can't make a name's mark cover a file that was stored after the
-  /// erasure.
+  /// Returns the marks that `older` lacks. A catalog that already has the list `older` needs only
+  /// these marks applied. Applying the others again would be risky: with a wrong clock, a name's
+  /// mark could cover a file that was stored after the erasure.
   public ErasedList notIn(ErasedList older) {
     Map<Id128, Long> later = new HashMap<>(marks);
     later.entrySet().removeIf(mark -> older.hasMarkAtOrAfter(mark.getKey(), mark.getValue()));
@@ -220,9 +224,12 @@ public final class ErasedList {
         && !sparesName(file, millis);
   }
 
-  /// Whether an erasure explicitly spared this version, and no erasure has destroyed it. A later
-  /// erasure of the same data overrides an exemption by id, because that erasure would have
-  /// destroyed or spared the version again if it had still existed.
+  /// Whether an erasure explicitly spared this version, by its id or by its name, and no erasure
+  /// has destroyed it.
+  ///
+  /// An exemption by id no longer counts if the same stored data was erased later. If the version
+  /// had still existed then, the later erasure would have either destroyed it or recorded a new
+  /// exemption.
   public boolean exempts(StoredVersion version, MasterKeys keys) {
     Id128 versionMark = ErasureHashes.version(version.id());
     Long sparedMillis = marks.get(ErasureHashes.exemption(versionMark));

@@ -167,7 +167,8 @@ public final class JobKeyServer implements Registration {
             "job " + job.id(), "this is not the key of input " + carried.input());
       }
     } catch (MillraceException e) {
-      // A job keeps an input's chunks even if its version is destroyed, so it can continue.
+      // Tolerate an input whose version has been destroyed. A job keeps its inputs' chunks alive,
+      // so it can still continue.
       if (!VERSION_GONE_ERRORS.contains(e.code())) {
         throw e;
       }

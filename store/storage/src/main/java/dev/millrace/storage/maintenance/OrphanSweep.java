@@ -26,16 +26,17 @@ import org.slf4j.LoggerFactory;
 /// Deletes *orphans*: chunks on this node that have been unknown to the catalog for a day, because
 /// their writer died before committing. Not thread-safe. See decision 21.
 ///
-/// A chunk that is stored but not yet committed is also unknown. For safety, the catalog *condemns*
-/// a chunk before it is deleted, and then refuses any commit that uses it. So that this never fails
-/// a writer that has been working for days, a chunk is condemned only if:
+/// A chunk that is stored but not yet committed is also unknown to the catalog. For safety, the
+/// catalog *condemns* a chunk before it is deleted, and then refuses any commit that uses it. Such
+/// a refusal must never hit a writer that has legitimately been working for days. A chunk is
+/// therefore condemned only if:
 ///
 /// - every active writer in this process started after the chunk was first seen, and
 /// - this has been true for an hour, which is far longer than the delay between the end of a write
 ///   and its commit.
 ///
-/// All times are measured from when this process first saw the chunk. If there are many chunks, a
-/// full *pass* over them is divided by volume into up to 24 *rounds*.
+/// A chunk's age is measured from when this process first saw it. If there are many chunks, a full
+/// *pass* over them is divided by volume into up to 24 *rounds*.
 public final class OrphanSweep {
   /// How long a chunk must have been unknown before it is deleted.
   static final Duration AGE = Duration.ofDays(1);

@@ -220,8 +220,8 @@ public final class Scrubber {
       bytes += report.bytes();
       damagedCount += report.damagedCount();
       repairedCount += report.repairedCount();
-      // Even if the list of damage is full, it must include the first damage that wasn't repaired.
-      // None is listed yet if every entry so far was repaired.
+      // The list of damage is limited in size, but must always include the first damage that wasn't
+      // repaired. As long as `damaged.size()` equals `repaired`, every listed entry was repaired.
       boolean isFirstUnrepaired =
           damaged.size() == repaired && report.damaged().size() > report.repaired();
       if (damaged.size() < ScrubReport.MAX_LISTED || isFirstUnrepaired) {
