@@ -1,5 +1,7 @@
 package dev.millrace.console.frame;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import java.util.zip.GZIPOutputStream;
 
@@ -26,6 +29,10 @@ public final class Assets {
           "css", "text/css; charset=utf-8",
           "js", "text/javascript; charset=utf-8",
           "svg", "image/svg+xml");
+
+  /// Matches indentation, and comments that begin a line. They are removed from our stylesheet,
+  /// which every first view downloads.
+  private static final Pattern CSS_LAYOUT = Pattern.compile("(?ms)^ */\\*.*?\\*/|^ +");
 
   private record WebJarFile(String artifact, String path) {}
 
@@ -82,6 +89,9 @@ public final class Assets {
       WebJarFile file = WEB_JARS.get(name);
       byte[] plain =
           read(name, file == null ? "/dev/millrace/console/assets/" + name : locate(name, file));
+      if (file == null && name.endsWith(".css")) {
+        plain = CSS_LAYOUT.matcher(new String(plain, UTF_8)).replaceAll("").getBytes(UTF_8);
+      }
       ByteArrayOutputStream gzipped = new ByteArrayOutputStream();
       try (GZIPOutputStream out = new GZIPOutputStream(gzipped)) {
         out.write(plain);
