@@ -60,12 +60,12 @@ public record KeyLimit(Optional<BucketName> bucket, String prefix, Set<Right> ri
   /// Returns the intersection of a grant with this limit, or empty if nothing of the grant remains.
   public Optional<Grant> cut(Grant grant) {
     var name = new BucketName(grant.bucket());
-    String inner = prefix.startsWith(grant.prefix()) ? prefix : grant.prefix();
-    Set<Right> left =
+    String narrowerPrefix = prefix.startsWith(grant.prefix()) ? prefix : grant.prefix();
+    Set<Right> remainingRights =
         grant.rights().stream()
-            .filter(right -> allows(right, name, inner))
+            .filter(right -> allows(right, name, narrowerPrefix))
             .collect(Collectors.toSet());
-    return left.isEmpty() ? Optional.empty() : Optional.of(new Grant(grant.bucket(), inner, left));
+    return remainingRights.isEmpty() ? Optional.empty() : Optional.of(new Grant(grant.bucket(), narrowerPrefix, remainingRights));
   }
 
   /// Describes the limit for people, such as `lab/scans/ (read,write)`.
