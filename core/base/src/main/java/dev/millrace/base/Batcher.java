@@ -13,9 +13,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Combines the items of many callers into batches. While one batch is in flight to a destination,
-/// further items for that destination accumulate in the next batch, which may also wait briefly for
-/// more (see [Linger]). Thread-safe. See decision 128.
+/// Combines the items of many callers into batches, for example to send several calls to another
+/// node in one request. Thread-safe. See decision 128.
+///
+/// Each batch has its own thread, which waits for the previous batch to the same destination to
+/// finish, may *linger* (wait briefly for more items, see [Linger]), and then sends the batch. The
+/// batch accepts items during both waits. If an item doesn't fit, the batch is sent at once, and
+/// the item starts a new batch.
 ///
 /// @param <D> the type of a destination
 /// @param <T> the type of an item
@@ -39,6 +43,7 @@ public final class Batcher<D, T, R> {
   @GuardedBy("this")
   private Linger linger = Linger.NONE;
 
+  /// The unfinished batches of one destination.
   private final class Lane {
     /// The number of unfinished batches, including the open one.
     int batches;
@@ -54,9 +59,14 @@ public final class Batcher<D, T, R> {
   private final class Batch {
     final List<T> items = new ArrayList<>();
     final CountDownLatch previousBatchDone = new CountDownLatch(1);
+
+    /// Released to end the lingering, once the batch is full or has `lingerTargetItems` items.
     final CountDownLatch filled = new CountDownLatch(1);
+
     final FutureTask<R> outcome;
     int sizeBytes;
+
+    /// The number of items that is enough to stop lingering. It is set when the lingering begins.
     int lingerTargetItems = Integer.MAX_VALUE;
 
     Batch(D destination, Lane lane) {
@@ -76,6 +86,7 @@ public final class Batcher<D, T, R> {
     Batch batch = lane.open;
     if (batch != null
         && (batch.items.size() == bounds.items() || batch.sizeBytes + sizeBytes > bounds.bytes())) {
+      // The item doesn't fit. End both waits of the full batch, so that it is sent immediately.
       batch.filled.countDown();
       batch.previousBatchDone.countDown();
       batch = null;
@@ -83,6 +94,7 @@ public final class Batcher<D, T, R> {
     if (batch == null) {
       batch = new Batch(destination, lane);
       lane.open = batch;
+      // A destination's only batch has no previous batch to wait for.
       if (++lane.batches == 1) {
         batch.previousBatchDone.countDown();
       }

@@ -27,11 +27,13 @@ public final class ByteUnits {
     Matcher matcher = SIZE.matcher(text.strip());
     if (matcher.matches()) {
       var value = new BigDecimal(matcher.group(1));
+      // The prefix multiplies the value by 2^shift: K is 2^10, M is 2^20, and so on.
       int shift = 10 * " KMGTP".indexOf(matcher.group(2).toUpperCase(Locale.ROOT));
       if (matcher.group(2).isEmpty()) {
         shift = 0;
       }
       BigInteger bytes = value.multiply(BigDecimal.valueOf(1L << shift)).toBigInteger();
+      // A fraction needs a prefix (`1.5K`, but not `1.5`), and the result must fit in a `long`.
       if ((shift > 0 || value.scale() == 0) && bytes.bitLength() < Long.SIZE) {
         return bytes.longValue();
       }

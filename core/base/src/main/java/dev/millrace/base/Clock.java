@@ -4,6 +4,10 @@ import java.time.Duration;
 
 /// The source of time. Code that makes decisions takes a clock, so that tests and simulations can
 /// use their own.
+///
+/// After the machine's clock jumps, a node can't tell whether the old or the new time is right. Its
+/// clock then gives a range for the true time: after a jump from 10:00 to 12:00, [#earliestMillis]
+/// returns 10:00 and [#latestMillis] returns 12:00.
 public interface Clock {
   /// Two clocks are considered to agree if they differ by no more than this.
   Duration TOLERANCE = Duration.ofSeconds(30);
@@ -31,7 +35,8 @@ public interface Clock {
     return currentMillis();
   }
 
-  /// The machine's uncorrected wall-clock time, even if [#currentMillis] applies a correction.
+  /// The machine's uncorrected wall-clock time. It differs from [#currentMillis] on a cluster node
+  /// that has corrected its time because the other nodes' clocks outvote its own.
   default long machineMillis() {
     return currentMillis();
   }

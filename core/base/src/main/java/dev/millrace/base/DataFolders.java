@@ -29,6 +29,7 @@ public final class DataFolders {
           new Marker("home", "millrace home ", "home"),
           new Marker("disk", "millrace disk\n", "disk"),
           new Marker("identity", "millrace-catalog ", "catalog"),
+          // `millrace local` runs several nodes, whose homes are `local/1` to `local/N`.
           new Marker("local/1/home", "millrace home ", "home"));
 
   private final LruMap<Path, Optional<Found>> cache = new LruMap<>(CACHED_FOLDERS);
@@ -67,7 +68,9 @@ public final class DataFolders {
     try (InputStream in = Files.newInputStream(file)) {
       return Arrays.equals(in.readNBytes(begin.length), begin);
     } catch (IOException e) {
-      return Files.exists(folder.resolve("lock")); // Another user's node owns it.
+      // The marker is unreadable if the node belongs to another user. Accept a `lock` file as the
+      // evidence instead.
+      return Files.exists(folder.resolve("lock"));
     }
   }
 

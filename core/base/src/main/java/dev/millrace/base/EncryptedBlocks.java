@@ -31,8 +31,13 @@ public final class EncryptedBlocks {
   private final SecretKeySpec key;
   private final Cipher cipher;
   private final ByteBuffer nonce = ByteBuffer.allocate(NONCE_BYTES);
+
+  /// The plaintext of the batch of blocks that is being read or written.
   private final byte[] blocks;
+
+  /// The same batch in its encrypted form, as it is stored in the file.
   private final byte[] records;
+
   private long counter;
 
   /// Generates a new key.
@@ -72,6 +77,9 @@ public final class EncryptedBlocks {
       int skip = (int) (at % BLOCK_BYTES);
       int length = Math.min(source.remaining(), blocks.length - skip);
       int count = Math.ceilDiv(skip + length, BLOCK_BYTES);
+      // Blocks are encrypted whole, so a block that is only partly overwritten must be loaded
+      // first. That can be the first block, which keeps its first `skip` bytes, and the last one.
+      // A single block that is both isn't loaded twice.
       if (skip > 0) {
         load(file, first, 0, 1);
       }
@@ -91,6 +99,7 @@ public final class EncryptedBlocks {
   /// Truncates the file to `sizeBytes`, or extends it with a hole.
   public void resize(RandomAccessFile file, long sizeBytes) throws IOException {
     file.setLength(Math.ceilDiv(sizeBytes, BLOCK_BYTES) * RECORD_BYTES);
+    // Zero the rest of the last block, so that truncated bytes don't reappear if the file grows.
     write(file, ByteBuffer.allocate(Math.floorMod(-sizeBytes, BLOCK_BYTES)), sizeBytes);
   }
 
@@ -101,6 +110,7 @@ public final class EncryptedBlocks {
     int stored = Math.clamp(file.length() - position, 0, (end - from) * RECORD_BYTES);
     file.seek(position);
     file.readFully(records, from * RECORD_BYTES, stored);
+    // Records beyond the end of the file are treated as holes.
     Arrays.fill(records, from * RECORD_BYTES + stored, end * RECORD_BYTES, (byte) 0);
     for (int i = from; i < end; i++) {
       decrypt(i);

@@ -45,7 +45,8 @@ public final class EncryptedTempFile implements Closeable {
 
   /// Creates an empty file in `folder`, which must exist.
   public static EncryptedTempFile create(Path folder) throws IOException {
-    Path path = Files.createTempFile(folder, "millrace-", ""); // house: this is the encrypted one
+    // house: the lint rule against plain temporary files is waived, as this class encrypts the file
+    Path path = Files.createTempFile(folder, "millrace-", "");
     Optional<Path> name = Platform.of(path).isWindows() ? Optional.of(path) : Optional.empty();
     try {
       return new EncryptedTempFile(new RandomAccessFile(path.toFile(), "rw"), name);

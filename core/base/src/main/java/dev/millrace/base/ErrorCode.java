@@ -4,6 +4,11 @@ package dev.millrace.base;
 /// nodes see them. Each frontend maps a code to its own form (exit status, HTTP status, errno) with
 /// one exhaustive `switch` over [Kind] or over the codes.
 ///
+/// In the descriptions below, a *home* is a node's data directory, the *catalog* is the metadata
+/// database, and the *masters* are the nodes that store the catalog. The *balancer* is the job
+/// scheduler. A *chunk* is a section of a stored file, and a *volume* is a group of chunks that are
+/// stored on the same nodes.
+///
 /// The reference page `docs/reference/errors.md` is generated from the comments on the codes and
 /// their kinds.
 public enum ErrorCode {

@@ -23,7 +23,8 @@ public record ErrorInfo(String code, Map<String, String> details) {
   /// Advice that is more specific than the reason, in the wording of the command line.
   public static final String HINT = "hint";
 
-  /// This detail is `true` if a job has kept its finished tasks for `retry --failed`.
+  /// This detail is `true` if a failed job has kept the results of its finished tasks, so that
+  /// `millrace retry --failed` can rerun only the failed ones.
   public static final String RETRY_FAILED = "retryFailed";
 
   /// The number and length of details are limited, because they can come from a worker that

@@ -82,6 +82,8 @@ public final class ExternalSort<T> implements AutoCloseable {
     batch.sort(order);
     runs.add(write(batch.iterator(), 0));
     batch.clear();
+    // Merge the newest 64 runs while they all have the same level. Levels never rise from older
+    // runs to newer ones, so it is enough to compare the first and last of the 64.
     while (runs.size() >= MERGED_RUNS
         && runs.get(runs.size() - MERGED_RUNS).level() == runs.getLast().level()) {
       List<Run> small = runs.subList(runs.size() - MERGED_RUNS, runs.size());
@@ -127,6 +129,8 @@ public final class ExternalSort<T> implements AutoCloseable {
     }
   }
 
+  /// Lazily merges sorted runs with a sorted batch that is still in memory. Among equal items, the
+  /// one from the older input comes first, which keeps the sort stable.
   private Iterator<T> merge(List<Run> older, List<T> newest) {
     List<Iterator<T>> sources = new ArrayList<>();
     older.forEach(run -> sources.add(read(run)));

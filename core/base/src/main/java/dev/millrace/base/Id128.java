@@ -15,6 +15,7 @@ public record Id128(long high, long low) implements Comparable<Id128> {
   /// @throws MillraceException INVALID_ARGUMENT when `text` is not 32 hexadecimal digits
   public static Id128 parse(String text) {
     try {
+      // `parseUnsignedLong` would accept a `+` at the start of either half.
       if (text.length() == TEXT_LENGTH && text.charAt(0) != '+' && text.charAt(16) != '+') {
         return new Id128(
             Long.parseUnsignedLong(text, 0, 16, 16), Long.parseUnsignedLong(text, 16, 32, 16));

@@ -6,6 +6,7 @@ import java.util.random.RandomGenerator;
 /// Generates identifiers from a clock and a source of randomness. Thread-safe if both are, as
 /// `SecureRandom` is. See decision 18.
 public final class IdSource {
+  /// The number of random bits that follow the 48-bit time in an identifier's upper half.
   private static final int BITS_BESIDE_TIME = 16;
 
   private final Clock clock;

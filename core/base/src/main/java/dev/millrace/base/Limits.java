@@ -5,17 +5,19 @@ import java.time.Duration;
 /// The limits that several modules share. The relations between them are checked when the class is
 /// loaded.
 public final class Limits {
-  /// The plaintext size of a frame, which is the unit of encryption and of verified reads.
+  /// The plaintext size of a frame. A stored file is divided into chunks, and each chunk into
+  /// frames, which are encrypted and verified individually.
   public static final int FRAME_BYTES = (int) (128 * ByteUnits.KIB);
 
-  /// The plaintext size of a chunk, which is the unit of placement.
+  /// The plaintext size of a chunk, which is the unit in which files are assigned to storage nodes.
   public static final int CHUNK_BYTES = (int) (8 * ByteUnits.MIB);
 
   /// How much plaintext a writer in a cluster sends to one volume (a group of chunks that are
   /// stored on the same nodes) before it switches to another.
   public static final int RUN_BYTES = 8 * CHUNK_BYTES;
 
-  /// Objects of up to this size are stored, encrypted, in their catalog record.
+  /// Objects of up to this size have no chunks. They are stored, encrypted, in their record in the
+  /// catalog (the metadata database).
   public static final int INLINE_BYTES = (int) (4 * ByteUnits.KIB);
 
   /// The maximum length of a key in UTF-8 bytes, as in S3.

@@ -7,6 +7,9 @@ import java.time.Duration;
 /// likely to write again. A lone writer never waits, and no batch waits longer than the previous
 /// batch took.
 ///
+/// For example, a batch of 3 items took 5 ms, and 2 more items arrived meanwhile. That suggests 5
+/// active writers, so the next batch waits until it has 5 items, but for at most 5 ms.
+///
 /// @param items a batch with at least this many items doesn't wait
 /// @param atMostNanos the longest time that the batch may wait
 /// @param sinceNanos when the previous batch finished. Once `HISTORY_LIFETIME` has passed since
@@ -14,7 +17,8 @@ import java.time.Duration;
 public record Linger(int items, long atMostNanos, long sinceNanos) {
   public static final Linger NONE = new Linger(0, 0, 0);
 
-  /// Larger batches save little, and the CPUs would be idle while the disks sync them.
+  /// A batch never waits for more than this many items. Larger batches save little, and the CPUs
+  /// would be idle while the disks sync them.
   private static final int MAX_ITEMS = 14;
 
   private static final Duration MAX_WAIT = Duration.ofMillis(20);

@@ -35,7 +35,7 @@ public final class MachineLoad {
     while (processors > 0) {
       loadFactor =
           loadFactor.withSample(System.nanoTime(), runnable(read("/proc/loadavg")) / processors);
-      // house: a background task would need the clock, which depends on this loop
+      // house: sleep here, because a scheduled task needs the clock, which depends on this loop
       Waits.uninterrupted(() -> Thread.sleep(SAMPLE_INTERVAL));
     }
   }

@@ -57,7 +57,8 @@ public sealed interface Platform permits UnixPlatform, WindowsPlatform {
   /// Measures the physical memory that this process uses. Returns 0 if that fails.
   long residentBytes();
 
-  /// CPU time, summed over all cores. A value that can't be measured is 0.
+  /// The CPU time used by this process and by the whole machine, each summed over all cores. A
+  /// value that can't be measured is 0.
   record CpuUsage(long processNanos, long machineNanos) {
     /// Measures the CPU time of this process only.
     public static long ofProcess() {

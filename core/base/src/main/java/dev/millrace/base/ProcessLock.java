@@ -59,7 +59,7 @@ public final class ProcessLock implements Closeable {
     return Optional.empty();
   }
 
-  /// Locks a channel.
+  /// Locks a channel, with or without waiting. Returns null if it didn't get the lock.
   @FunctionalInterface
   private interface Locking<X extends Exception> {
     @Nullable FileLock lock(FileChannel channel) throws IOException, X;
@@ -85,7 +85,7 @@ public final class ProcessLock implements Closeable {
   }
 
   /// Waits for the lock on another thread, because the kernel's wait has no timeout. Closing the
-  /// channel ends that wait.
+  /// channel ends that wait. Returns null if `keepWaiting` returned false.
   private static @Nullable FileLock lock(FileChannel channel, BooleanSupplier keepWaiting)
       throws IOException, InterruptedException {
     FutureTask<FileLock> lock = new FutureTask<>(channel::lock);

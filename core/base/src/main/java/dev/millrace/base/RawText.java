@@ -26,6 +26,7 @@ public final class RawText {
     CoderResult result = decoder.decode(in, out, true);
     while (result.isError()) {
       for (int i = 0; i < result.length(); i++) {
+        // An invalid byte is always 0x80 or above. For example, 0xE9 becomes U+DCE9.
         out.put((char) (FIRST - 0x80 + (in.get() & BYTE_MASK)));
       }
       result = decoder.reset().decode(in, out, true);
@@ -77,6 +78,8 @@ public final class RawText {
     return out.toString();
   }
 
+  /// Whether this character stands for an invalid byte. After a high surrogate, a character in the
+  /// same range is the second half of an ordinary surrogate pair instead.
   private static boolean isEscapedByte(String text, int index) {
     char c = text.charAt(index);
     return c >= FIRST

@@ -7,10 +7,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the catalog queries of one request share a read barrier. A read barrier is a wait for a
-/// round trip to a quorum of masters, which ensures that the replica being read is up to date. A
-/// [ReadBarrier] object remembers the outcome, so that later queries can skip the wait. See
-/// decision 246.
+/// Lets the catalog queries of one request share a read barrier. The catalog is the metadata
+/// database, and each master node has a replica of it. A read barrier is a wait for a round trip to
+/// a quorum of masters, which ensures that the replica being read is up to date. A [ReadBarrier]
+/// object remembers the outcome, so that later queries can skip the wait. See decision 246.
 ///
 /// The first query in a scope waits for a barrier, and later ones read the latest state of the same
 /// replica. The barrier begins after the request has arrived, so every query sees all writes that
@@ -74,7 +74,9 @@ public final class ReadScope {
     try {
       return query.apply(used.barrier());
     } finally {
-      scope.shared = used; // The query's own call to a master doesn't expire the barrier.
+      // The query may have called a master, and any call to another process clears `shared` through
+      // `expire`. The query's own call shouldn't expire the barrier, so set it afterwards.
+      scope.shared = used;
       boolean reused = before.isPresent() && before.equals(used.barrier().point());
       if (!reused && BARRIER_COUNT.isBound()) {
         BARRIER_COUNT.get().incrementAndGet();
@@ -100,7 +102,8 @@ public final class ReadScope {
     GENERATION.incrementAndGet();
   }
 
-  /// Ends the current scope early, so that each further query waits for its own barrier.
+  /// Ends the current scope early, so that each further query waits for its own barrier. A
+  /// long-running streamed response uses this to keep showing current data.
   public static void end() {
     current().ifPresent(scope -> scope.ended = true);
   }

@@ -42,7 +42,7 @@ public record Retry(int attempts, Duration first, Duration longest, Consumer<Dur
           throw e;
         }
       }
-      // house: this varies only the length of a pause, which no test seed reproduces
+      // house: unseeded randomness is allowed here, as it affects only the length of a pause
       pause.accept(Duration.ofNanos(nanos / 2 + ThreadLocalRandom.current().nextLong(nanos + 1)));
       nanos = Math.min(2 * nanos, longest.toNanos());
     }

@@ -8,18 +8,20 @@ import java.util.stream.Stream;
 public enum SandboxLevel {
   /// No isolation: a program can read whatever the node can, including its keys.
   NONE,
-  /// Landlock and a seccomp allow-list, without namespaces. Limits are enforced by polling.
+  /// Landlock restricts file access and a seccomp allow-list restricts system calls, but there are
+  /// no Linux namespaces. Resource limits are enforced by polling the program's usage.
   RESTRICTED,
-  /// The namespaces of bubblewrap. Limits are enforced by polling.
+  /// The bubblewrap tool runs the program in its own namespaces. Limits are enforced by polling.
   WATCHED,
-  /// The namespaces of bubblewrap. Limits are enforced by cgroups.
+  /// Like `WATCHED`, but the kernel enforces the limits through cgroups.
   FULL;
 
   public boolean isAtLeast(SandboxLevel other) {
     return compareTo(other) >= 0;
   }
 
-  /// Whether programs have fixed paths, such as `/program` and `/env`.
+  /// Whether a program gets its own view of the file system, in which its files are at fixed paths
+  /// such as `/program` and `/env`.
   public boolean hasNamespaces() {
     return isAtLeast(WATCHED);
   }

@@ -3,8 +3,10 @@ package dev.millrace.base;
 /// Computes how many task slots a process can support, that is, how many tasks it can run at once.
 ///
 /// A task needs up to 32 MiB of heap for the longest input lines, plus its share of the common
-/// buffers. A compressor needs up to 128 MiB outside the heap. The launcher requests 128 MiB of
-/// heap per core, and leaves half of the machine's memory outside the heap.
+/// buffers. A compressor needs up to 128 MiB outside the heap. The launcher script that starts the
+/// JVM requests 128 MiB of heap per core, and leaves half of the machine's memory outside the heap.
+/// This class therefore checks only the heap. For example, with 8 cores and 512 MiB of heap, the
+/// default is 4 slots (112 MiB each), and `compute.slots` can raise that to 9 (56 MiB each).
 ///
 /// @param heapBytes the heap available for objects, which is up to a twelfth less than `-Xmx`
 public record Slots(int processors, long heapBytes) {

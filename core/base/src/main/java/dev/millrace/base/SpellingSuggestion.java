@@ -27,6 +27,7 @@ public final class SpellingSuggestion {
     }
     String typedLowerCase = typed.toLowerCase(Locale.ROOT);
     Optional<String> best = Optional.empty();
+    // Start one above the largest acceptable distance, because a word must beat this value.
     int bestDistance =
         1
             + (typedLowerCase.length() < MIN_LENGTH_FOR_TWO_EDITS
@@ -61,6 +62,8 @@ public final class SpellingSuggestion {
   }
 
   private static int distance(String left, String right) {
+    // `cost[i][j]` is the distance between the first `i` characters of `left` and the first `j` of
+    // `right`. It is the cheapest of a substitution, an insertion or deletion, and a swap.
     int[][] cost = new int[left.length() + 1][right.length() + 1];
     for (int i = 0; i <= left.length(); i++) {
       for (int j = 0; j <= right.length(); j++) {

@@ -2,12 +2,13 @@ package dev.millrace.base;
 
 import java.time.Duration;
 
+/// The machine's real clock. `INSTANCE` is [Clock#system], and `PACED` is its [Clock#paced] view,
+/// whose `nanoTime` slows down while the machine is overloaded (see [MachineLoad]).
 enum SystemClock implements Clock {
   INSTANCE,
   PACED;
 
-  /// Returns the wall-clock time. It is the same for both constants: `PACED` differs only in that
-  /// its `nanoTime` slows down while the machine is overloaded (see [MachineLoad]).
+  /// Returns the wall-clock time, which is never slowed down.
   @Override
   public long currentMillis() {
     return System.currentTimeMillis();

@@ -69,6 +69,7 @@ public enum SystemError {
     };
   }
 
+  /// Searches a message for the English error texts first, and then for the translated ones.
   private static SystemError ofText(@Nullable String message) {
     return message == null
         ? OTHER

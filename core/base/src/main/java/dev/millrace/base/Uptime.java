@@ -54,6 +54,7 @@ public record Uptime(String origin, long millis) {
   /// Returns the milliseconds since an earlier reading, or empty if they are unknown, as after a
   /// reboot.
   public OptionalLong since(Uptime earlier) {
+    // Readings can be off by up to `FRESH_MILLIS`, so a slightly negative difference is accepted.
     return origin.equals(earlier.origin) && millis > earlier.millis - FRESH_MILLIS
         ? OptionalLong.of(millis - earlier.millis)
         : OptionalLong.empty();

@@ -79,7 +79,7 @@ public record Url(String scheme, String host, int port, String rest) {
   }
 
   /// Whether `rest` is empty, or is a path that needs no percent-encoding and has no trailing
-  /// slash.
+  /// slash. No segment may be empty or start with a dot, which rules out `..`.
   public boolean hasPlainPath() {
     return rest.matches("(/[\\w~-][\\w.~-]*+)*+");
   }

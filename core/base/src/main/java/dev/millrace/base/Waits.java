@@ -43,7 +43,9 @@ public final class Waits {
     } catch (InterruptedException e) {
       throw interrupted(what + ": interrupted while waiting: try again", e);
     }
-    ReadScope.expire(); // The next catalog query must see the writes made during the pause.
+    // Others may have changed the catalog (the metadata database) during the pause. Make this
+    // thread's next query check again that the replica it reads is up to date.
+    ReadScope.expire();
   }
 
   /// Sets the interrupt flag of the thread again, and returns INTERRUPTED for the caller to throw.

@@ -33,6 +33,8 @@ final class WindowsPlatform implements Platform {
   static final Platform INSTANCE = new WindowsPlatform();
 
   private static final Pattern FORBIDDEN = Pattern.compile("[\\\\:*?\"<>|\\x00-\\x1f]");
+
+  /// Reserved device names. They stay reserved with an extension, as in `nul.txt`.
   private static final Pattern DEVICE =
       Pattern.compile("(?is)(CON|PRN|AUX|NUL|CONIN\\$|CONOUT\\$|(COM|LPT)[1-9¹²³]) *(\\..*)?");
 
@@ -144,6 +146,8 @@ final class WindowsPlatform implements Platform {
               .mapToObj(
                   i -> NativeCall.unbounded(pointers.getAtIndex(ADDRESS, i)).getString(0, UTF_16LE))
               .toList();
+      // The words up to the main class's name belong to the JVM. If the name is missing, the
+      // program's arguments can't be located, so keep those that `main` received.
       int first = words.indexOf(main.getName()) + 1;
       return first == 0 ? received : words.subList(first, words.size()).toArray(String[]::new);
     }

@@ -77,8 +77,9 @@ public interface Admin {
     return Optional.of(doctor()).filter(Checkup::complete).map(Checkup::level);
   }
 
-  /// Lets this node run commands and queries again after its sandbox level has dropped. Fails with
-  /// PRECONDITION_FAILED if `level` is not its current level.
+  /// Accepts a weaker sandbox on this node. A node that starts with a lower sandbox level than it
+  /// had before, for example because bubblewrap was removed, refuses commands and queries until
+  /// this is called. Fails with PRECONDITION_FAILED if `level` is not its current level.
   default void acceptSandboxLevel(SandboxLevel level) {
     throw new MillraceException(
         ErrorCode.UNSUPPORTED, "sandbox: this node doesn't support sandbox levels: upgrade it");

@@ -17,9 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Administers a cluster on behalf of its owner. The leader of the masters handles all calls. On a
-/// standalone node, every call except [#status] fails with PRECONDITION_FAILED. Passing a node that
-/// is not a member fails with INVALID_ARGUMENT.
+/// Administers a cluster on behalf of its owner. The *masters* are the nodes that replicate the
+/// cluster's metadata, and their leader handles all calls. On a standalone node, every call except
+/// [#status] fails with PRECONDITION_FAILED. Passing a node that is not a member fails with
+/// INVALID_ARGUMENT.
 public interface ClusterAdmin {
   /// Returns the state of the cluster, or empty on a standalone node.
   Optional<ClusterStatus> status();
@@ -46,8 +47,8 @@ public interface ClusterAdmin {
   void revokeClientKey(String id);
 
   /// Gives nodes the master role. They join the masters one at a time, and [#status] shows the
-  /// progress. If any of them is lost or leaving, the call fails with PRECONDITION_FAILED and
-  /// changes nothing.
+  /// progress. If any of them is lost (has stopped responding) or is leaving the cluster, the call
+  /// fails with PRECONDITION_FAILED and changes nothing.
   void addMasters(List<NodeId> nodes);
 
   /// Removes a node from the masters, and takes away its master role. Fails with
@@ -55,12 +56,12 @@ public interface ClusterAdmin {
   /// membership change doesn't finish in time.
   void removeMaster(NodeId node);
 
-  /// Starts moving all volumes off a node. Fails with PRECONDITION_FAILED if its data doesn't fit
-  /// on the other nodes.
+  /// Starts moving all stored data off a node. Fails with PRECONDITION_FAILED if the data doesn't
+  /// fit on the other nodes.
   void drain(NodeId node);
 
   /// Takes a node out of the cluster for good. Fails with PRECONDITION_FAILED for a master, for the
-  /// last gateway, and for a node whose copies are needed.
+  /// last gateway, and for a node whose copies of stored data don't meet the `removal` condition.
   void remove(NodeId node, Removal removal);
 
   /// The condition that a node's copies must meet before the node can be removed.
@@ -82,6 +83,7 @@ public interface ClusterAdmin {
   ///   requires
   Bucket setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites);
 
+  /// Returns the status of the cluster's balancers (job schedulers).
   BalancerStatus balancers();
 
   /// Returns the status of each machine's monitor, the optional supervisor process that restarts

@@ -45,7 +45,8 @@ public record Explanation(
   /// @param sizeBytes absent if the version has since been destroyed
   public record Input(ObjectRef ref, String label, Optional<Long> sizeBytes) {}
 
-  /// An earlier job whose result was reused by the preceding job in the list.
+  /// One link in a chain of reused results. If job C reused the result of B, which reused that of
+  /// A, then the ancestors of C are B and A, in that order.
   ///
   /// @param whole whether the entire result was reused, rather than only the parts for unchanged
   ///   inputs

@@ -36,13 +36,15 @@ public interface Files {
   /// Creates a bucket. Fails with BUCKET_EXISTS, or with INVALID_BUCKET_NAME for the name of a
   /// system bucket.
   ///
-  /// @param policy absent for the default, which depends on the number of failure domains
+  /// @param policy how the files are replicated. If it is absent, that depends on the number of
+  ///   failure domains (machines, racks or zones that can fail independently)
   Bucket createBucket(BucketName name, Optional<StoragePolicy> policy);
 
   /// Deletes an empty bucket. Fails with NO_SUCH_BUCKET or BUCKET_NOT_EMPTY.
   void deleteBucket(BucketName name);
 
-  /// Lists the buckets in the order of their names. System buckets are left out.
+  /// Lists the buckets in the order of their names. System buckets, which belong to Millrace itself
+  /// (such as `.logs`), are left out.
   List<Bucket> buckets();
 
   /// Returns an S3-style interface to the same buckets and objects. Fails with UNSUPPORTED for a
@@ -63,7 +65,8 @@ public interface Files {
   ///   INCOMPLETE_BODY
   /// @param expectedMd5 the put fails with DIGEST_MISMATCH if the body has a different MD5
   /// @param progress receives the number of bytes stored so far, and may be called from any thread
-  /// @param file the file attributes. Holes in a [FileBody] are detected while it is read
+  /// @param file the file attributes, such as the modification time and mode. Whether a [FileBody]
+  ///   is a sparse file is detected while it is read
   /// @param version the id for the new version, whose timestamp may be at most a day in the future.
   ///   Repeating a put with the same id returns the original version, or fails with
   ///   PRECONDITION_FAILED if the content differs
@@ -199,8 +202,9 @@ public interface Files {
     return !lost(List.of(version)).isEmpty();
   }
 
-  /// Opens a byte range of an object for reading. This call makes the only catalog lookup. Fails as
-  /// [#stat] does, or with INVALID_RANGE.
+  /// Opens a byte range of an object for reading. The version is looked up in the catalog (the
+  /// metadata database) once, during this call, so no separate [#stat] is needed. Fails as [#stat]
+  /// does, or with INVALID_RANGE.
   OpenObject open(ObjectRef ref, ByteRange range);
 
   /// Opens the range that `choice` selects after seeing the version's metadata. A node needs only
@@ -249,6 +253,7 @@ public interface Files {
   default Page<VersionInfo> versions(
       BucketName bucket, ObjectKey key, Optional<VersionId> after, int limit) {
     List<VersionInfo> all = versions(bucket, key);
+    // The index of `after`, or -1 to start from the newest version.
     int passed = after.map(all.stream().map(VersionInfo::id).toList()::indexOf).orElse(-1);
     return Page.first(all.stream().skip(passed + 1L), limit);
   }
@@ -259,6 +264,9 @@ public interface Files {
     return Page.<VersionInfo>stream(last -> {
       Page<VersionInfo> page =
           versions(bucket, key, last.map(VersionInfo::id), Limits.PAGE_ENTRIES);
+      // If `last`, the version returned most recently, has been destroyed, the listing restarts
+      // from the newest version. To avoid duplicates, keep only versions that were committed before
+      // `last`, and skip pages that have none. The first page needs no such filter.
       while (last.isPresent()) {
         List<VersionInfo> older =
             page.entries().stream().filter(one -> one.sequence() < last.get().sequence()).toList();

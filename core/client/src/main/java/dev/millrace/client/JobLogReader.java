@@ -41,6 +41,10 @@ import java.util.function.Consumer;
 ///     .follow(line -> lines.add(line.text()), () -> true);
 /// ```
 ///
+/// Each attempt to run a task has its own log. While the attempt runs, its log comes from the
+/// worker, through [Jobs#running]. Afterwards it is a file in the `.logs` bucket. Both sources feed
+/// the same [LogCursor], so no line is delivered twice.
+///
 /// The job never waits for a reader. A reader that falls more than 64 KiB behind a task misses
 /// output, which [LogLine#skippedBytes] reports.
 public final class JobLogReader {
@@ -63,8 +67,13 @@ public final class JobLogReader {
   private final JobId job;
   private final Optional<TaskId> only;
   private final Map<Source, LogCursor> cursors = new HashMap<>();
+
+  /// The stored log files that have already been delivered.
   private final Set<VersionId> readLogs = new HashSet<>();
+
+  /// For each running attempt, the log position from which the next poll requests output.
   private final Map<AttemptId, Long> offsets = new HashMap<>();
+
   private long nextListingNanos = Clock.system().nanoTime();
 
   /// @param only the task to read, or empty for all tasks
@@ -93,6 +102,8 @@ public final class JobLogReader {
       }
       progress = jobs.await(job, Long.MAX_VALUE, POLL);
     }
+    // The commands of a cancelled job can still write while they exit. Keep polling until none is
+    // running, or the polls are used up.
     for (int i = 0;
         i < STOPPING_POLLS && progress.job().state() == JobState.CANCELLED && poll(false, sink);
         i++) {
@@ -122,6 +133,7 @@ public final class JobLogReader {
         cursor.read(task.log(), isFinalRead, sink);
         offsets.put(task.id(), cursor.position());
       } else {
+        // This task isn't wanted. Mark its output as read, so that it isn't sent again.
         offsets.put(task.id(), task.log().end());
       }
     }
@@ -139,6 +151,8 @@ public final class JobLogReader {
           .forEach(unread::add);
       next = page.next().map(all::from);
     }
+    // Once a listing needs several pages, list less often. If this one took 200 ms, the next may
+    // start 2 seconds after this one did.
     if (readLogs.size() > Limits.PAGE_ENTRIES) {
       nextListingNanos = start + LISTING_SHARE * (Clock.system().nanoTime() - start);
     }

@@ -128,9 +128,10 @@ public interface Jobs {
           Optional.empty());
     }
 
-    /// Returns a copy with other sandbox settings. The server ignores the requested sandbox level,
-    /// and treats a job as trusted only if an administrator submits it. A client can therefore use
-    /// this only to have its job run as untrusted.
+    /// Returns a copy with other sandbox settings, which consist of a level and a `trusted` flag.
+    /// Only a trusted job may run without a sandbox. The server ignores the requested level, and
+    /// treats a job as trusted only if an administrator submits it. A client can therefore use this
+    /// only to have its job run as untrusted.
     public JobRequest withSandbox(Optional<JobSandbox> other) {
       return new JobRequest(
           program,
@@ -202,6 +203,9 @@ public interface Jobs {
   /// folders would select it, but it is not among the inputs. The notes that [#submit] returns list
   /// these outputs.
   ///
+  /// For example, a job processes `scans/a` and `scans/b`, and `scans/b` is then deleted. When the
+  /// job is run over `scans/` again, the earlier output for `scans/b` is an orphan.
+  ///
   /// @param prune whether to delete these outputs before the job starts
   /// @param localFolders the real paths of the local folders whose files are inputs, each with a
   ///   trailing `/`
@@ -262,6 +266,7 @@ public interface Jobs {
     List<RunningTask> running = new ArrayList<>();
     for (TaskAttempt one : JobHistory.whole(from -> pieces(id, from)).attempts()) {
       int attempt = tries.merge(one.task(), 1, Integer::sum);
+      // An attempt has no slot until its worker reports which task slot it is running in.
       if (one.outcome() == TaskAttempt.Outcome.RUNNING && one.slot() != TaskAttempt.NO_SLOT) {
         running.add(
             new RunningTask(
@@ -280,6 +285,7 @@ public interface Jobs {
 
   /// The CPU time and peak memory of the job's attempts that have ended. Fails with NO_SUCH_JOB.
   default ResourceUsage usage(JobId id) {
+    // Every page carries the job's totals, so request an empty page beyond the last attempt.
     return pieces(id, Integer.MAX_VALUE).usage();
   }
 

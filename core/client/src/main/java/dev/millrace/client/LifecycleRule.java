@@ -57,6 +57,8 @@ public record LifecycleRule(
   }
 
   /// Returns the time at which a current version expires, if it does.
+  ///
+  /// @param dayMillis the length of a day, which is [#DAY_MILLIS] unless a test shortens it
   public Optional<Long> expiresMillis(long createdMillis, long dayMillis) {
     return expiration.flatMap(
         it -> it.days().map(days -> after(createdMillis, days, dayMillis)).or(it::dateMillis));

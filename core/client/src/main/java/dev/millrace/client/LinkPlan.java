@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 ///
 /// @param name the name of the file, or of the ZIP archive for a folder
 /// @param etag empty for a folder, whose size is also unknown
-/// @param requests the number of recent downloads, as counted by the leader
+/// @param requests the number of recent downloads of the file, as counted by the cluster's leader
 /// @param cachedBytes how many encrypted bytes of the file each node has in its cache
 /// @param offset the position of the first chunk in the file
 /// @param chunks the next chunks to read, or empty if the gateway must relay the data
@@ -27,8 +27,10 @@ public record LinkPlan(
     Map<NodeId, Long> cachedBytes,
     long offset,
     List<Chunk> chunks) {
-  /// One chunk of the file. Its decryption key and its passes give access to this chunk only.
+  /// One chunk (separately stored section) of the file. Its decryption key and its passes give
+  /// access to this chunk only.
   ///
+  /// @param extent the chunk's id and plaintext length
   /// @param members the passes for the nodes that store the whole chunk
   /// @param caches the nodes that have cached parts of the chunk
   public record Chunk(Extent extent, Bytes key, List<Plans.Pass> members, List<Cache> caches) {}

@@ -28,7 +28,7 @@ final class LogCursor {
   private int unfinishedReads;
 
   /// Whether the previous line ended with a line feed. If it didn't, a terminator that follows
-  /// immediately belongs to that line.
+  /// immediately belongs to that line, like the `\n` of a `\r\n`.
   private boolean afterLineFeed = true;
 
   LogCursor(TaskId task, int attempt) {
@@ -50,6 +50,8 @@ final class LogCursor {
   /// @param isLastRange whether no further range will follow
   void read(TaskLog log, boolean isLastRange, Consumer<LogLine> sink) {
     byte[] bytes = log.bytes().toArray();
+    // `start`, `limit` and `end` are indexes into `bytes`. `position`, `offset` and `nextInput` are
+    // positions in the whole log, in which `bytes` begins at `log.offset()`.
     int start = Math.clamp(position - log.offset(), 0, bytes.length);
     while (start < bytes.length) {
       long offset = log.offset() + start;
@@ -57,6 +59,8 @@ final class LogCursor {
       int limit = (int) Math.min(bytes.length, nextInput - log.offset());
       int end = lineEnd(bytes, start, limit);
       boolean terminated = end < limit;
+      // The last line is unfinished, so leave it for the next range. If it stays unfinished for
+      // several reads, deliver its complete characters.
       if (end == bytes.length && !isLastRange) {
         end = characterEnd(bytes, start);
         if (++unfinishedReads < UNFINISHED_READS || end == start) {
@@ -64,6 +68,7 @@ final class LogCursor {
         }
       }
       boolean lineFeed = terminated && bytes[end] == '\n';
+      // Deliver the line if it has text, follows skipped output, or is a real blank line.
       if (end > start || offset > position || (lineFeed && afterLineFeed)) {
         sink.accept(
             new LogLine(

@@ -37,7 +37,8 @@ public interface Millrace extends AutoCloseable {
         operation.name() + ": this node does not support it: upgrade the node");
   }
 
-  /// Calls [EraseOperations#ERASE] repeatedly until the erasure has finished.
+  /// Permanently erases files and everything derived from them, and waits until that has finished.
+  /// It repeats [EraseOperations#ERASE] with the ticket that identifies the running erasure.
   ///
   /// @param meanwhile called every few seconds. Throwing from it stops the wait, but not the
   ///   erasure
@@ -63,8 +64,9 @@ public interface Millrace extends AutoCloseable {
     return progress;
   }
 
-  /// Whether share links or analyses may refer to a file or folder. Returns false if none do, or if
-  /// the node can't tell. This is a separate method because using [#call] would add to a CLI
+  /// Quickly checks whether share links or analyses may refer to a file or folder. Returns false if
+  /// none do, or if the node can't tell. The command line asks this before it changes files, and
+  /// fetches the details through [#call] only if the result is true, because [#call] adds to a
   /// command's startup time.
   default boolean mayHaveUses(KeyScope scope) {
     return false;

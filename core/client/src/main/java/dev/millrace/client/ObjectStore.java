@@ -53,8 +53,8 @@ public interface ObjectStore {
   /// Bytes that are to be stored.
   ///
   /// @param md5 the call fails with DIGEST_MISMATCH when the bytes have another MD5
-  /// @param checksum called after the last byte and before the commit. Nothing is stored when it
-  ///   throws
+  /// @param checksum supplies the checksum to store with the bytes. It is called after the last
+  ///   byte and before the commit, and nothing is stored if it throws
   /// @param source the version that the bytes are read from, for a copy
   record Body(
       InputStream bytes,
@@ -101,10 +101,12 @@ public interface ObjectStore {
 
   /// What a delete did.
   ///
-  /// @param marker the id of the delete marker, if one was added
+  /// @param marker the id of the new delete marker. It is meaningless unless `what` says that a
+  ///   marker was added
   record Deleted(ObjectCommand.Deletion what, VersionId marker) {}
 
-  /// Deletes a key or a version, as [ObjectCommand.Delete] describes.
+  /// Removes the version that `ref` specifies. If `ref` has no version, the key is deleted
+  /// according to its bucket's versioning setting. Fails as [ObjectCommand.Delete] does.
   Deleted delete(ObjectRef ref, ObjectCondition condition, boolean bypassGovernance);
 
   /// Changes the tags, the ACL or the lock of a version, as [ObjectCommand.Amend] describes.
@@ -120,7 +122,8 @@ public interface ObjectStore {
 
   /// An unfinished upload.
   ///
-  /// @param acl as in [ObjectDetails]
+  /// @param acl the owner and grants, as text that only the S3 endpoint interprets, or empty if
+  ///   there is no ACL
   record ListedUpload(ObjectKey key, VersionId id, long createdMillis, String acl) {}
 
   /// Lists the unfinished uploads whose keys start with `prefix`, ordered by key and then by age.

@@ -21,6 +21,10 @@ import java.util.Set;
 /// gateway issues a *plan*, which tells the caller which nodes to use and holds the data key of one
 /// version, but never a master key. Thread-safe. See decision 28.
 ///
+/// A chunk is a separately stored section of a file. The data key encrypts the chunks, and a master
+/// key encrypts the data keys. To upload a file, call [#write], then call [#place] for each chunk
+/// and send the chunk to the nodes that it returns. Finish with [#commit] or [#abort].
+///
 /// [#read] and [#write] fail with UNSUPPORTED if the storage nodes serve only cluster members. A
 /// write plan is known only to the gateway that created it, and using it on another gateway fails
 /// with UNAVAILABLE.
@@ -28,15 +32,20 @@ public interface Plans {
   /// A short-lived authorization to use one storage node. It is valid for five minutes, or five
   /// seconds in a [LinkPlan].
   ///
-  /// @param silent whether the leader is currently not hearing from the node
+  /// @param silent whether the cluster's leader is currently not hearing from the node
   /// @param proof the key that authenticates requests made with the token
   record Pass(NodeId node, Endpoint address, boolean silent, Bytes token, Bytes proof) {}
 
   /// The storage nodes that hold a volume (a group of chunks that are stored together), with a pass
   /// for each node.
+  ///
+  /// @param epoch the version number of the volume's metadata. Storage nodes reject writes that
+  ///   carry an older one
   record Holders(VolumeId volume, long epoch, List<Pass> passes) {}
 
   /// All that is needed to read a version.
+  ///
+  /// @param extents the id and length of each chunk, in file order
   record ReadPlan(ObjectInfo version, Bytes dataKey, List<Extent> extents, List<Holders> volumes) {}
 
   /// The result of starting a download: either a plan or a relayed stream.
@@ -55,7 +64,8 @@ public interface Plans {
 
   /// The placement of one chunk. Its passes are valid for this chunk only.
   ///
-  /// @param recovery the chunk's recovery header, encrypted with the master key
+  /// @param recovery a header to store with the chunk, encrypted with the master key. It says where
+  ///   the chunk belongs, so that lost metadata can be rebuilt from the chunks alone
   record Placed(ChunkId chunk, Bytes recovery, Holders holders) {}
 
   /// Creates a plan for reading a version. Fails as [Files#stat] does, or with UNSUPPORTED if the

@@ -37,7 +37,7 @@ public interface PublicLinks {
     throw new MillraceException(ErrorCode.UNSUPPORTED, "share: not served here: ask a gateway");
   }
 
-  /// The folder of an upload link.
+  /// The destination folder of an upload link, which lets visitors add files but not see any.
   interface Inbox {
     /// The metadata field that stores the sender's name, URL-encoded.
     String SENDER = "millrace-sender";
@@ -46,7 +46,8 @@ public interface PublicLinks {
     /// those are lower.
     LinkOperations.Allowance allowance();
 
-    /// Fails as [#add] would if there is not enough space, and notifies the link's owner.
+    /// Checks that a file of this size would fit. If not, it notifies the link's owner and fails as
+    /// [#add] would.
     default void requireRoom(long sizeBytes) {}
 
     /// Stores a new file. If the name is taken, a number is added to it without telling the
@@ -142,7 +143,9 @@ public interface PublicLinks {
 
     /// Returns a plan for reading a file's chunks directly from storage nodes, starting at the
     /// offset `from`. This doesn't count as a download. The plan has no chunks if the link has a
-    /// download limit, or would expire before the plan does.
+    /// download limit, which storage nodes can't enforce, or would expire before the plan does.
+    ///
+    /// @param name the file name to report in the plan
     LinkPlan plan(String path, String name, long from);
 
     /// Lists a folder, and passes `sender` a function that writes the folder's ZIP archive. Calling

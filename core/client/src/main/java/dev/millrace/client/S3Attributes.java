@@ -36,6 +36,7 @@ public record S3Attributes(
 
     public Imported {
       partBytes = List.copyOf(partBytes);
+      // An ETag must have the multipart form. Without an ETag, there must be no parts.
       if (!etag.map(PartsDigest::isEtag).orElse(partBytes.isEmpty())
           || partBytes.size() > MOST_PARTS
           || partBytes.stream().anyMatch(size -> size <= 0)) {

@@ -99,8 +99,12 @@ public final class SparseFiles {
     @Override
     public void write(byte[] source, int offset, int length) throws IOException {
       int end = offset + length;
+      // Consecutive blocks with data are written in one call. `pendingStart` is where the bytes
+      // that haven't been written yet begin. Index `i` of `source` belongs at the file offset
+      // `position + i - offset`.
       int pendingStart = offset;
       for (int at = offset; at < end; ) {
+        // The number of bytes up to the file's next block boundary, or to the end of the input.
         int block = (int) Math.min(BLOCK_BYTES - (position + at - offset) % BLOCK_BYTES, end - at);
         if (zeros(source, at, block)) {
           put(source, pendingStart, at, position + pendingStart - offset);
@@ -110,6 +114,7 @@ public final class SparseFiles {
       }
       put(source, pendingStart, end, position + pendingStart - offset);
       position += length;
+      // The file ends in a hole if the last block was skipped. An empty write changes nothing.
       endsInHole = (pendingStart == end && length > 0) || (endsInHole && length == 0);
     }
 
@@ -120,7 +125,7 @@ public final class SparseFiles {
       }
     }
 
-    /// Gives the file its full length when it ends in a hole.
+    /// Gives the file its full length when it ends in a hole, by writing the final zero byte.
     public void end() throws IOException {
       if (endsInHole) {
         put(ZEROS, 0, 1, position - 1);

@@ -77,8 +77,10 @@ public final class Steps {
             List.of()));
   }
 
-  /// Waits until a step has ended. Waiting renews the step's lease, without which the server would
-  /// cancel it. The step's changes to files are visible on return.
+  /// Waits until a step has ended. The step's changes to files are visible on return.
+  ///
+  /// Waiting also keeps the step alive: if it has a lease ([Step#leaseSeconds]), the server cancels
+  /// it once no client has waited for it for that long.
   public JobInfo await(JobId id) {
     JobInfo job;
     do {
@@ -182,7 +184,10 @@ public final class Steps {
       }
     }
 
+    /// Copies the rest of the output from its stored file, after the step has ended.
     void finish(ObjectRef file, long sizeBytes) {
+      // The file holds the output of the last attempt that finished. If the bytes copied so far
+      // came from another attempt, start again from the beginning.
       if (position > 0) {
         JobHistory.whole(from -> jobs.pieces(job, from)).attempts().stream()
             .filter(one -> one.outcome() == TaskAttempt.Outcome.FINISHED)

@@ -25,9 +25,10 @@ public interface Uploads {
   /// @param modified when the file was last written
   /// @param metadata any text that helps the caller recognise the upload later. It is not stored
   ///   with the file
-  /// @param cutoff the catalog's position when the user previewed the upload. The upload fails with
-  ///   PRECONDITION_FAILED instead of replacing a different file that was stored after that
-  ///   position
+  /// @param cutoff protects files that the user hasn't seen. It is the sequence number of the
+  ///   catalog (the metadata database) at the time when the user previewed the upload. If a
+  ///   different file has been stored under this key since then, the upload fails with
+  ///   PRECONDITION_FAILED instead of replacing it
   record NewUpload(
       BucketName bucket,
       ObjectKey key,

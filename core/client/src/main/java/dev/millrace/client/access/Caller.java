@@ -11,7 +11,8 @@ import java.util.Optional;
 ///
 /// @param id the account id, which is random and never reused. It is empty for a caller that is not
 ///   signed in
-/// @param grants the grants of the account and of its groups
+/// @param mayRunCommands whether the caller may run shell commands in jobs
+/// @param grants the permissions on buckets and folders that the account and its groups have
 /// @param address the client machine's address, for throttling and the audit log; empty for an
 ///   in-process caller
 /// @param credential the id of the session or token that was presented, or empty

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 public record KeyLimit(Optional<BucketName> bucket, String prefix, Set<Right> rights) {
   /// Adds a missing `/` to the prefix.
   public KeyLimit {
+    // Reject one of Millrace's own system buckets, and a prefix without a bucket.
     if (bucket.map(BucketName::system).orElse(!prefix.isEmpty())) {
       throw MillraceException.invalid(
           "scope of a restricted key: it is not in an ordinary bucket: choose one of your own buckets");
@@ -60,12 +61,16 @@ public record KeyLimit(Optional<BucketName> bucket, String prefix, Set<Right> ri
   /// Returns the intersection of a grant with this limit, or empty if nothing of the grant remains.
   public Optional<Grant> cut(Grant grant) {
     var name = new BucketName(grant.bucket());
+    // Take the deeper of the two folders: `a/b/` for `a/` and `a/b/`. If neither contains the
+    // other, this is the grant's folder, and `allows` then rejects every permission.
     String narrowerPrefix = prefix.startsWith(grant.prefix()) ? prefix : grant.prefix();
     Set<Right> remainingRights =
         grant.rights().stream()
             .filter(right -> allows(right, name, narrowerPrefix))
             .collect(Collectors.toSet());
-    return remainingRights.isEmpty() ? Optional.empty() : Optional.of(new Grant(grant.bucket(), narrowerPrefix, remainingRights));
+    return remainingRights.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Grant(grant.bucket(), narrowerPrefix, remainingRights));
   }
 
   /// Describes the limit for people, such as `lab/scans/ (read,write)`.

@@ -28,9 +28,9 @@ public final class ApiNames {
   /// works only over the node's local socket. The response consists of [TransferLine]s.
   public static final String SHARED_FILE = "x-millrace-file";
 
-  /// Indicates that the caller will say later whether to use a [SharedFile] for a download. The
-  /// caller does so in the request body, after the node has described the version in an interim
-  /// (103) response.
+  /// The value of [#SHARED_FILE] in a download. The node first describes the version in an interim
+  /// (103) response. The caller then sends the [SharedFile] to write to as the request body, or an
+  /// empty body to receive the bytes over the connection.
   public static final String NAMED_LATER = "later";
 
   /// The media type of a response that consists of [TransferLine]s.
@@ -57,8 +57,8 @@ public final class ApiNames {
 
   public static final String JSON = "application/json";
 
-  /// The path at which a gateway proves that its certificate authority is genuine. See
-  /// [BearerToken#proofOf].
+  /// The path at which a gateway proves that it knows the client's token, so that the client can
+  /// trust its certificate authority before sending the token. See [BearerToken#proofOf].
   public static final String AUTHORITY_PROOF = "/.well-known/millrace-authority";
 
   private ApiNames() {}

@@ -132,7 +132,8 @@ public final class BearerToken {
   }
 
   /// Returns a hexadecimal HMAC-SHA256 that proves that a holder of this token vouches for a
-  /// certificate authority, without revealing the token.
+  /// certificate authority, without revealing the token. A gateway publishes this for its own
+  /// authority. A client that computes the same value knows that it is safe to send the token.
   public String proofOf(Fingerprint authority) {
     Mac mac = Digests.hmacSha256(text.getBytes(US_ASCII));
     return HexFormat.of()

@@ -10,6 +10,8 @@ import dev.millrace.model.cluster.IssuedKey;
 import java.util.HexFormat;
 
 /// Converts ZeroMQ client keys, and a gateway's report on its ZeroMQ clients, to and from JSON.
+/// These clients are external programs that connect to a gateway with such a key, for example to
+/// act as workers.
 public final class ClientJson {
   private ClientJson() {}
 

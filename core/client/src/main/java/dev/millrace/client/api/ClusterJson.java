@@ -50,6 +50,9 @@ public final class ClusterJson {
 
   private static JsonObject of(NodeStatus node) {
     NodeUsage usage = node.usage();
+    // Three fields describe the leader's contact with the node: `silentMillis` is the time since
+    // the last contact, `byPulse` is whether UDP heartbeats get through, and `badLine` means that
+    // the leader hears from the node, but no other node can send data to it.
     return of(node.member())
         .with("pid", node.pid())
         .with("version", node.version())
@@ -134,6 +137,7 @@ public final class ClusterJson {
         .with("liveness", member.liveness().name());
   }
 
+  /// Reads a node's membership entry. The API omits its TLS key, so that is left empty.
   private static Member member(JsonObject json) {
     return new Member(
         json.parsed("id", NodeId::parse),

@@ -12,8 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Encodes the `imported` field of [ApiNames#S3_ATTRIBUTES]. Consecutive parts of the same size are
-/// run-length encoded as `COUNTxBYTES`, so that they fit in a header.
+/// Encodes the `imported` field of the header [ApiNames#S3_ATTRIBUTES], which holds the attributes
+/// that a version keeps when it is imported from another S3 server.
+///
+/// These include the part sizes of a multipart upload. Consecutive parts of the same size are
+/// run-length encoded as `COUNTxBYTES`, so that they fit in a header. For example, the sizes 8, 8,
+/// 8 and 3 become `3x8` and `1x3`.
 public final class ImportJson {
   private static final int MAX_RUNS = 300;
 
@@ -61,6 +65,7 @@ public final class ImportJson {
 
   /// Reads the field. Fails with INVALID_ARGUMENT.
   public static S3Attributes.Imported read(JsonObject json) {
+    // Expand at most one part more than the maximum, which is enough for `Imported` to reject it.
     return new S3Attributes.Imported(
         new ImportOrder(
             json.text("source"),

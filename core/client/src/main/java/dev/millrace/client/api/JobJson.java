@@ -130,9 +130,10 @@ public final class JobJson {
     return new String(of(request).bytes(), UTF_8);
   }
 
-  /// Reads a request that may have `rows`, a table of parameters, in place of inputs.
+  /// Reads a request that may have `rows`, a table of parameters, in place of inputs. The command
+  /// then runs once for each row.
   ///
-  /// @param files the caller's files
+  /// @param files the caller's files, where [RowJobs] stores the placeholder input for the rows
   public static JobRequest request(JsonObject json, Files files) {
     return json.has("rows")
         ? RowJobs.request(request(json), json.objects("rows", JsonObject::asTextMap), files)
@@ -160,6 +161,7 @@ public final class JobJson {
         orphans(json));
   }
 
+  /// Reads how the job treats earlier outputs whose input files no longer exist.
   private static Orphans orphans(JsonObject request) {
     boolean local = request.has("options") && request.object("options").has("localFolders");
     return new Orphans(
@@ -349,6 +351,7 @@ public final class JobJson {
     return json;
   }
 
+  /// Reads a job. The JSON omits its inputs and their labels, so both lists are empty in the spec.
   static JobInfo job(JsonObject json) {
     JobSpec spec =
         new JobSpec(

@@ -24,7 +24,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A JSON object with typed accessors. A missing field or one of the wrong type fails with
-/// INVALID_ARGUMENT, and the message names the field.
+/// INVALID_ARGUMENT, and the message names the field. A field that is `null` counts as missing. The
+/// `with` methods modify this object and return it, rather than a copy.
 ///
 /// This class uses only Jackson's streaming parser and generator. Data binding would use reflection
 /// and load hundreds of classes, which is too slow for command-line startup.
@@ -213,7 +214,8 @@ public final class JsonObject {
     return put(name, object);
   }
 
-  /// Adds a field if there is a value.
+  /// Adds a field if there is a value. A `Long` is written as a number, and anything else as the
+  /// string from its `toString`.
   public JsonObject withOptional(String name, Optional<?> value) {
     value.ifPresent(
         present -> put(name, present instanceof Long number ? number : present.toString()));

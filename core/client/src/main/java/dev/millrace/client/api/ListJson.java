@@ -81,6 +81,7 @@ public final class ListJson {
         : json.with("file", FileJson.of(listed.file()));
   }
 
+  /// Reads one entry. The API doesn't carry the last two components, `nullVersion` and `origin`.
   private static Listed listed(JsonObject json) {
     return new Listed(
         new ObjectKey(json.text("key")),

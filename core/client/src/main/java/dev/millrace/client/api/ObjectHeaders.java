@@ -58,6 +58,7 @@ public final class ObjectHeaders {
   public static ObjectInfo read(ObjectRef ref, Map<String, String> fields) {
     try {
       String etag = fields.getOrDefault("etag", "");
+      // The headers don't carry the last three components: S3 details, `nullVersion` and `origin`.
       return new ObjectInfo(
           ref.bucket(),
           ref.key(),

@@ -10,7 +10,7 @@ import java.util.Locale;
 /// them.
 ///
 /// The field `called` is the value's placeholder in help texts, such as `CHAR`. The field `default`
-/// holds [Option#usual].
+/// holds the option's default value, which the record calls [Option#usual].
 final class OptionJson {
   private enum Type {
     FLAG,

@@ -47,6 +47,7 @@ public final class PlanJson {
         .withTexts("nodes", plan.nodes().stream().map(Endpoint::toString).toList());
   }
 
+  /// Encodes a request for [Plans#place], which [#position] and [#avoid] read.
   public static JsonObject of(ChunkPosition position, Set<NodeId> avoid) {
     return new JsonObject()
         .with("extent", position.extent())
@@ -62,6 +63,7 @@ public final class PlanJson {
         .with("recovery", toBase64(placed.recovery()));
   }
 
+  /// Encodes a request for [Plans#failed], which [#chunk] and [#reasons] read.
   public static JsonObject of(ChunkId chunk, Map<NodeId, ErrorCode> reasons) {
     return new JsonObject()
         .with("chunk", chunk.toString())
@@ -106,6 +108,7 @@ public final class PlanJson {
   }
 
   public static ChunkPosition position(JsonObject json) {
+    // An upload has a single writer, so that writer's last chunk is also the whole version's last.
     boolean last = json.flag("last");
     return new ChunkPosition(
         json.integer("extent"), json.number("offset"), json.integer("bytes"), last, last);

@@ -30,6 +30,10 @@ import java.util.Optional;
 
 /// Converts the programs that jobs run to and from JSON, along with job options, task limits and
 /// task failures.
+///
+/// A program is either an *instruction* (a built-in or plug-in program with arguments) or an
+/// *executable* (a shell command). Its [ProgramSettings] are further fields of the same JSON
+/// object, and are written only if they differ from their defaults.
 final class ProgramJson {
   private ProgramJson() {}
 
@@ -157,6 +161,8 @@ final class ProgramJson {
           json.has("files") && json.flag("files"),
           json.has("shipped") ? json.objects("shipped", ProgramJson::shipped) : List.of());
     }
+    // A workflow step may come without a `command`, because the step itself defines what to run.
+    // Its container image is one of the settings, which the caller adds.
     if (json.has("step")) {
       return StepJson.step(json.object("step")).program(Optional.empty());
     }

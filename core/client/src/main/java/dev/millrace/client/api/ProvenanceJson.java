@@ -9,6 +9,8 @@ import java.util.List;
 
 /// Converts a job's provenance to and from JSON. The provenance records how the result was
 /// produced: by which program, on which nodes, and whether it was reused from an earlier job.
+/// `reusedFrom` is a job whose whole result was reused, and `tookFrom` is one that supplied only
+/// the outputs for unchanged inputs. `notLimited` lists the resource limits that weren't enforced.
 final class ProvenanceJson {
   private ProvenanceJson() {}
 

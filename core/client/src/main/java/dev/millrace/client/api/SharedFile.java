@@ -15,9 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A file that a client and a node on the same machine can both open. It is identified by its path
-/// and verified by its device and inode, because another process may see a different file at the
-/// same path. In a header, it is a Base64-encoded JSON object. See decision 7.
+/// A file that a client and a node on the same machine can both open. The client sends this
+/// description, and the node reads or writes the file itself, so that the content doesn't have to
+/// pass through the connection. See decision 7.
+///
+/// The file is identified by its path and verified by its device and inode, because another process
+/// may see a different file at the same path. In a header, it is a Base64-encoded JSON object.
 ///
 /// @param path an absolute path
 public record SharedFile(Path path, long device, long inode) {
@@ -73,10 +76,12 @@ public record SharedFile(Path path, long device, long inode) {
     return Base64.getEncoder().encodeToString(json.bytes());
   }
 
-  /// Opens the file in this process. Fails with INVALID_ARGUMENT if it can't be opened, is not a
-  /// regular file, or is a different file, in which case its content must be sent over the
-  /// connection. The call can block forever if a pipe or device replaces the file after the check,
-  /// so don't call it on a thread that others wait for.
+  /// Opens the file in the node's process. Fails with INVALID_ARGUMENT if it can't be opened, is
+  /// not a regular file, is a different file, or is inside one of Millrace's own data folders. Its
+  /// content must then be sent over the connection.
+  ///
+  /// The call can block forever if a pipe or device replaces the file after the check, so don't
+  /// call it on a thread that others wait for.
   public FileChannel open(OpenOption option) {
     requireSameRegularFile();
     Optional<DataFolders.Found> enclosingDataFolder = new DataFolders().findEnclosing(path);
