@@ -234,9 +234,9 @@ final class SignSeries {
         if (after < needed) {
           break;
         }
-        long later = after < 2 ? 0 : medianStep(next, NEARBY_STEPS);
-        if (later > intervalMicros && micros - lastCellMicros <= GAP_INTERVALS * later) {
-          useInterval(later);
+        long intervalAhead = after < 2 ? 0 : medianStep(next, NEARBY_STEPS);
+        if (intervalAhead > intervalMicros && micros - lastCellMicros <= GAP_INTERVALS * intervalAhead) {
+          useInterval(intervalAhead);
         }
       }
       process(buffered.get(next));

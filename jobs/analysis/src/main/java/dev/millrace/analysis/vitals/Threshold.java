@@ -47,13 +47,13 @@ record Threshold(double level, double seconds, Severity severity) {
       return List.of(
           new Threshold(limit + step, 60, MODERATE), new Threshold(limit + 2 * step, 60, SEVERE));
     }
-    boolean lenient = hasWiderLimitThanStandard(column, side);
+    boolean limitWidened = hasWiderLimitThanStandard(column, side);
     double nearest =
         parameter == Column.Parameter.SPO2 && tables.spo2Scale() == 2 ? Math.min(limit, 84) : limit;
     return published.stream()
         .map(one -> one.withLevel(inUnit(column, one.level)))
         .map(one ->
-            (lenient || nearest != limit) && side * (nearest - one.level) > 0
+            (limitWidened || nearest != limit) && side * (nearest - one.level) > 0
                 ? one.withLevel(nearest)
                 : one)
         .toList();

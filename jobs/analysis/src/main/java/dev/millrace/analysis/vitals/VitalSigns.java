@@ -186,16 +186,16 @@ public final class VitalSigns implements Algorithm {
     lastMicros = slice.lastMicros();
     latestMicros = Math.max(latestMicros, lastMicros);
     moments += slice.count;
-    int rise = 0;
+    int maxScoreRise = 0;
     for (int i = 0; i < rows.width(); i++) {
       int field = rows.field(i);
       slice.load(rows, from, i);
-      rise += combined.maxPointsIncrease(field, slice);
+      maxScoreRise += combined.maxPointsIncrease(field, slice);
       zeros.addAll(field, slice);
       grid.addAll(field, slice);
       series(name, field).addAll(slice);
     }
-    combined.addAll(rows, from, to, rise);
+    combined.addAll(rows, from, to, maxScoreRise);
     frozen.addAll(rows, from, to, hasRange);
     if (news2 != null) {
       news2.addAll(name, rows, from, to);

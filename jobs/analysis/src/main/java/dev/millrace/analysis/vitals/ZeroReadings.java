@@ -46,7 +46,7 @@ final class ZeroReadings {
     long stepMicros;
     long valuesInARow;
     long zeroMicros = NONE;
-    long allZeroMicros;
+    long totalZeroMicros;
     boolean continuous;
     Optional<Report.Zeros> worst = Optional.empty();
 
@@ -282,7 +282,7 @@ final class ZeroReadings {
   private void end(Sensor sensor, boolean atEndOfRecording) {
     long toMicros = sensor.cellMicros + sensor.stepMicros;
     long length = toMicros - sensor.fromMicros;
-    sensor.allZeroMicros += toMicros - sensor.zeroMicros;
+    sensor.totalZeroMicros += toMicros - sensor.zeroMicros;
     if (sensor.noBackupSensor && length >= 10 * SECOND) {
       var found =
           new Report.Zeros(
@@ -374,7 +374,7 @@ final class ZeroReadings {
                     new Report.Zeros(
                         worst.sign(),
                         worst.stretch(),
-                        sensor.allZeroMicros / 1e6,
+                        sensor.totalZeroMicros / 1e6,
                         worst.context())))
         .toList();
   }

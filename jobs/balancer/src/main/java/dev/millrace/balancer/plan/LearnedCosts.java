@@ -47,14 +47,14 @@ public final class LearnedCosts {
     }
 
     Cost cost() {
-      double mean = nanos / bytes;
+      double meanPerByte = nanos / bytes;
       double variance = square / count - bytes * bytes / (count * count);
       double meanBytes = bytes / count;
       if (variance < MIN_SPREAD * MIN_SPREAD * meanBytes * meanBytes) {
-        return new Cost(0, mean);
+        return new Cost(0, meanPerByte);
       }
       double slope = (product / count - bytes * nanos / (count * count)) / variance;
-      double perByte = Math.clamp(slope, MIN_SLOPE * mean, mean);
+      double perByte = Math.clamp(slope, MIN_SLOPE * meanPerByte, meanPerByte);
       return new Cost(nanos / count - perByte * meanBytes, perByte);
     }
   }

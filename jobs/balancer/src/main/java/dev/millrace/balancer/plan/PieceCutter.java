@@ -87,7 +87,7 @@ public final class PieceCutter {
           case Split.Bytes _, Split.Lines _, Split.Records _ -> false;
           case Split.WholeFile _ -> true;
         };
-    long least =
+    long splitMinBytes =
         switch (split) {
           case Split.Bytes bytes -> Math.clamp(bytes.leastBytes(), 1, MAX_BYTES);
           case Split.Lines _, Split.Records _, Split.WholeFile _ -> MIN_BYTES;
@@ -97,9 +97,9 @@ public final class PieceCutter {
         Math.max(
             Math.min(sizes.minWorthwhileBytes(), slotBytes),
             Math.min(sizes.minBytes(), slotBytes / PIECES_PER_SLOT));
-    this.minPieceBytes = Math.clamp(efficientBytes, least, MAX_BYTES);
+    this.minPieceBytes = Math.clamp(efficientBytes, splitMinBytes, MAX_BYTES);
     this.maxPieceBytes = Math.clamp(sizes.maxBytes(), minPieceBytes, MAX_BYTES);
-    this.firstBytes = Math.clamp(sizes.firstBytes(), least, maxPieceBytes);
+    this.firstBytes = Math.clamp(sizes.firstBytes(), splitMinBytes, maxPieceBytes);
     this.firstPieces = sizes.probe() ? slots : 1;
     this.withinRuns = withinRuns && minPieceBytes <= Limits.RUN_BYTES;
   }
