@@ -72,7 +72,8 @@ import org.slf4j.LoggerFactory;
 
 /// The job scheduler, which accepts jobs and runs their tasks on the workers. A cluster has one
 /// primary balancer (decision 36). After a restart or a takeover, [#resumeAll] continues the
-/// unfinished jobs from their recorded tasks. Thread-safe.
+/// unfinished jobs from their recorded tasks. In a cluster, a job that can't start for a temporary
+/// reason is *postponed* until [#resumePostponed] retries it. Thread-safe.
 public final class Balancer implements PrimaryJobs, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
 
@@ -133,7 +134,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     this.results = new ResultFinder(live, catalog);
   }
 
-  /// Lets jobs use volunteers. Call it before the first job begins.
+  /// Lets jobs run on volunteers' PCs. Call it before the first job begins.
   public void admitVolunteers(VolunteerLedger ledger) {
     live.volunteers().setLedger(ledger);
   }
@@ -149,10 +150,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     return resumeAll(ResumeRule.ALL);
   }
 
-  /// Continues jobs that have not ended. If a job can't continue, it fails with the reason: an
-  /// input or its instruction no longer exists, or `rule` refuses it.
-  ///
-  /// @return the number of jobs that continue
+  /// Continues the jobs that have not ended, and returns how many continue. A job fails instead,
+  /// with the reason, if an input or its instruction no longer exists, or if `rule` refuses it.
   public int resumeAll(ResumeRule rule) {
     this.rule = rule;
     live.askWorkers();
@@ -223,8 +222,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     return live.refusedReports();
   }
 
-  /// Defers `resumeAll` until someone submits a job or waits for one. Calls that only show or
-  /// cancel jobs don't trigger it.
+  /// Defers `resumeAll` until a job is submitted or awaited, rather than just shown or cancelled.
   public void resumeWhenAsked(ResumeRule rule) {
     resumeLock.lock();
     try {
@@ -259,6 +257,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       LOG.info("event=job-resumed job={} tasks={}", job.id(), done.size());
       return true;
     }
+    // If the job may have crashed a node, its finished tasks are kept so that it can be retried.
     Optional<NodeId> suspect = refusal.flatMap(Refusal::suspectAt);
     boolean retryable = suspect.isPresent() && !done.isEmpty();
     ErrorMessage why = failure.get().with(ErrorInfo.RETRY_FAILED, retryable);
@@ -301,12 +300,12 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
         id, () -> findStoredJob(id).isPresent() ? progressOfAcceptedJob(id) : accept(id, request));
   }
 
-  /// Accepts a job. During an upgrade, the cluster may not support the default `--split` mode
-  /// (`AUTO`) yet. The job then splits by lines, unless it is `extended` (needs other new
-  /// features).
+  /// Accepts a job. During an upgrade from 0.1, the default `--split` mode (`AUTO`) is UNSUPPORTED.
+  /// The job is then split by lines, unless it needs other features that 0.1 lacks (`extended`).
   private JobProgress accept(JobId id, JobRequest request) {
     Program program = request.program();
-    // An unsandboxed command can read anything, so it neither reuses nor shares results (APART).
+    // `APART` means that a job reuses no earlier result, and that no later job reuses its result.
+    // It applies to an unsandboxed command, which can read anything, and to a workflow step.
     boolean unconfined = program instanceof Program.Executable && request.options().unsandboxed();
     var allowed = unconfined || program.isStep() ? JobRequest.Reuse.APART : request.reuse();
     try {
@@ -335,6 +334,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       return withSubmissionNotes(
           reuseOrStart(id, request.with(request.program(), allowed), valid), valid, List.of());
     }
+    // `--each`: delete the outputs that `--prune` selects, and compute only the outdated ones.
     EachPlanner.Plan plan = each.plan(valid, request);
     live.outputs().remove(valid.bucket(), plan.pruned());
     JobRequest planned = request.with(request.program(), plan.reuse());
@@ -349,6 +349,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     return SandboxAdmission.withWarning(begun.withNotes(notes));
   }
 
+  /// Reuses an identical job's result, or else records the job in the catalog and starts it. If an
+  /// earlier job ran the same program on some of the inputs, only the rest are computed.
   private JobProgress reuseOrStart(JobId id, JobRequest request, ValidatedRequest valid) {
     if (request.reuse() == JobRequest.Reuse.ALLOWED) {
       Optional<JobProgress> reused = reuse.completeFromRecord(id, valid);
@@ -365,7 +367,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
         request.reuse() == JobRequest.Reuse.ALLOWED
             ? partial.find(admitted, layout -> live.cutter(id, admitted, layout).cut())
             : Optional.empty();
-    // Results computed by volunteers are never reused by another job.
+    // The key under which later jobs can reuse this result. Volunteers' results are never reused.
     Optional<Sha256> record =
         request.options().volunteers().wanted() || request.reuse() == JobRequest.Reuse.APART
             ? Optional.empty()
@@ -389,7 +391,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       throw e;
     }
     if (inCluster && !job.spec().inputs().equals(admitted.spec().inputs())) {
-      return progressOfAcceptedJob(id); // accepted earlier, with the old inputs
+      return progressOfAcceptedJob(id); // this id was accepted before its inputs changed
     }
     boolean reusesTaskResults = job.provenance().flatMap(Provenance::tookFrom).isPresent();
     return reusesTaskResults && found.isPresent()
@@ -428,10 +430,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     new ResultStream(this::result, content::open).write(id, sink);
   }
 
-  /// Returns the next part of a job's result that is ready to read, waiting for up to one second.
-  /// Fails in the same way as [#output].
-  ///
-  /// @param task the first task whose piece the reader hasn't received
+  /// Returns the next part of a job's result, waiting for up to one second for it to be ready.
+  /// `task` is the first task whose output the reader lacks. Fails in the same way as [#output].
   public ResultUpdate result(JobId id, int task) {
     resumeIfDue();
     if (isPostponed(id)) {

@@ -78,6 +78,8 @@ public final class JobCleanup {
     for (BucketName bucket : JOB_DATA_BUCKETS) {
       versions += deleteResults || !bucket.equals(BucketName.RESULTS) ? sweep(bucket, inUse) : 0;
     }
+    // A job's record is kept while a copy of its result exists. `FindUnusedJobs` doesn't know about
+    // copies that don't list the job as their producer, so those jobs are excluded here.
     Set<JobId> jobsWithCopiedResults = SourceRecords.copiedJobs(catalog::query);
     int forgotten =
         Page.<Job>stream(last ->

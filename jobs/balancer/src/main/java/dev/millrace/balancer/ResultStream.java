@@ -82,8 +82,9 @@ public final class ResultStream {
       sink.flush();
     } catch (MillraceException e) {
       if (!(e.getCause() instanceof IOException)) {
-        // A job that stops frees its pieces. In that case this call throws the job's own failure,
-        // which is more informative.
+        // The piece may be unreadable because the job has failed or was cancelled, which frees its
+        // pieces. Asking for the result again then throws the job's own error, which is more
+        // informative. The task number is past the last task, since no more pieces are wanted.
         source.result(job, Integer.MAX_VALUE);
       }
       throw e;

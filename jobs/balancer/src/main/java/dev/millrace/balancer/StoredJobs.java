@@ -39,6 +39,7 @@ record StoredJobs(Catalog catalog) {
     if (page.entries().stream().allMatch(job -> filter.matches(job.spec(), job.state()))) {
       return page;
     }
+    // The catalog applied only part of the filter, so scan until a page of real matches is full.
     return Page.first(find(filter, before, Limits.PAGE_ENTRIES), limit);
   }
 

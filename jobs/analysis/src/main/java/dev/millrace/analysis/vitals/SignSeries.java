@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// A *step* is the time between two successive cells, and the *usual interval* is the median of the
 /// last five steps. A cell that arrives more than one and a half intervals after the previous one
 /// is *late*. It is buffered until the next five cells are known, because it may be the start of a
-/// slower measurement schedule.
+/// slower measurement schedule. For example, after a cell every minute, a step of 15 minutes is a
+/// gap if the next steps are a minute again, but a new schedule if they are 15 minutes too.
 ///
 /// The first 256 cells determine whether the vital sign is *sparse*, meaning that it is measured
 /// less often than the table has rows. Empty cells count as missing values only if the vital sign
@@ -55,22 +56,39 @@ final class SignSeries {
   private final long firstMicros;
   private @Nullable ChartWriter chart;
   private boolean lacksChart = true;
+
+  /// The latest time that has been drawn on the chart.
   private long drawnMicros = NONE;
+
   private boolean intervalKnown;
   private boolean sparse;
   private long intervalMicros;
+
+  /// The row number of the last cell. See `moment` in [#add].
   private long lastMoment;
+
+  /// The time of the last processed cell, even if it had no usable value.
   private long lastCellMicros = NONE;
+
+  /// The time of the last processed cell that had a usable value.
   private long lastValueMicros = NONE;
+
   private double lastValue;
+
+  /// When the current run of missing values began, or `NONE` if no value is missing.
   private long missingSinceMicros = NONE;
+
   private long gaps;
   private long gapMicros;
   private long stepCount;
   private long offScale;
   private boolean skippedPlaceholder;
   private boolean droppedInGap;
+
+  /// The number of zeros that were dropped as "no signal" and are not part of a `Sample` yet.
   private int newZeros;
+
+  /// The number of dropped zeros in the samples that were processed since the last usable value.
   private long zerosInGap;
 
   /// A non-empty cell. Its value is NaN if it holds a code for a missing value, or if its value was
@@ -99,6 +117,8 @@ final class SignSeries {
     this.counter = new ChannelCounter(column.unit().orElse(""));
     this.windows = new Windows(tables, person, column);
     this.limitTracker = new SignLimitTracker(tables, person, column);
+    // `news2()` identifies the standard vital signs of the NEWS2 early warning score. Any other
+    // column counts as intermittent if the template gives it a lowest possible value.
     this.intermittent =
         switch (column.news2().orElse(null)) {
           case SPO2, PULSE, RESPIRATION -> false;
@@ -138,6 +158,7 @@ final class SignSeries {
       dataGaps.addUnreadableCell(micros, cells.text(index));
     }
     newZeros += Double.isNaN(value) && cells.number(index) == 0 ? 1 : 0;
+    // Skip a placeholder. Advancing `lastMoment` keeps its row from counting as an empty cell.
     if (intermittent && Double.isNaN(value)) {
       lastMoment += moment > 0 ? 1 : 0;
       skippedPlaceholder = true;
@@ -167,6 +188,9 @@ final class SignSeries {
   /// Returns the end index of the rows, starting at `from`, that can be added in bulk: they
   /// continue this series at its usual interval, and end neither a window nor an episode.
   int endOfSteadyRows(long moment, EvenRows rows, int index, int from, int to) {
+    // Bulk addition requires that no cell is buffered, skipped or missing, that the row before
+    // `from` supplied the last value, and that the chart is not ahead of a clock that was set back.
+    // If the template sets `gapSeconds`, even a usual step may be a gap, so each row is checked.
     boolean steady =
         intervalKnown
             && buffered.isEmpty()
@@ -219,6 +243,8 @@ final class SignSeries {
       intervalKnown = true;
       spotChecks.detect(stepsAhead(0, LOOK_AHEAD).toArray());
       useInterval(medianStep(0, LOOK_AHEAD));
+      // The sign is sparse if fewer than half of its samples directly follow the previous sample,
+      // without an empty cell or a placeholder between them.
       long adjacent =
           buffered.stream()
               .skip(1)
@@ -234,8 +260,11 @@ final class SignSeries {
         if (after < needed) {
           break;
         }
+        // Switch to a slower schedule if the following cells have a longer interval, and the late
+        // cell would not be a gap at that interval. Fewer than two cells don't show a schedule.
         long intervalAhead = after < 2 ? 0 : medianStep(next, NEARBY_STEPS);
-        if (intervalAhead > intervalMicros && micros - lastCellMicros <= GAP_INTERVALS * intervalAhead) {
+        if (intervalAhead > intervalMicros
+            && micros - lastCellMicros <= GAP_INTERVALS * intervalAhead) {
           useInterval(intervalAhead);
         }
       }
@@ -283,6 +312,8 @@ final class SignSeries {
     if (step < 0) {
       endSection(lastCellMicros);
     }
+    // The empty cells before this one are missing values only if this cell is late. The first cell
+    // is late if it comes more than half an interval after the person's first row.
     if (lastCellMicros == NONE ? micros - firstMicros > intervalMicros / 2 : isLate(micros)) {
       countEmpty(sample.emptyBefore(), sample.afterPlaceholders());
     }
@@ -362,6 +393,8 @@ final class SignSeries {
     if (!gap) {
       return;
     }
+    // If `gapSeconds` is shorter than the usual interval, a gap can end before the next value was
+    // even due. Such a gap is measured from the last value instead.
     from = from >= toMicros && !absent ? lastValueMicros : from;
     if (from >= toMicros) {
       return;
@@ -373,6 +406,8 @@ final class SignSeries {
     dataGaps.addGap(from, toMicros, intervalMicros, dropped);
     gapMicros += toMicros - from;
     limitTracker.interrupt(from);
+    // Dropped zeros may have been real readings, so the tracker is told how long they lasted. For a
+    // sign that is measured only occasionally, they are just placeholders.
     if (zerosInGap > 0 && !(intermittent && sparse)) {
       limitTracker.addZeros(from, Math.min(toMicros - from, zerosInGap * intervalMicros));
     }
@@ -393,6 +428,7 @@ final class SignSeries {
   Report.Sign finish(long moments, long lastMicros, boolean detailed) throws IOException {
     processBuffered(0);
     zerosInGap += newZeros;
+    // Empty cells at the end are missing values only if another cell was due by the last row.
     if (lastCellMicros == NONE || lastMicros - lastCellMicros >= intervalMicros) {
       countEmpty(moments - lastMoment, skippedPlaceholder);
     }

@@ -12,7 +12,10 @@ import java.util.Optional;
 ///
 /// @param gapSeconds the interval above which missing data counts as a gap, or empty to derive it
 ///   from each sign's usual interval
+/// @param spo2Scale which of the two SpO2 scales of the NEWS2 early warning score to use, 1 or 2
+/// @param setting where the recording was made: on a ward, during sleep or in daily life
 /// @param news2 whether the NEWS2 early warning score and its thresholds for adults apply
+/// @param episodes the table of periods in which a vital sign is outside its normal range
 record SignTables(
     String file,
     Timeline timeline,

@@ -16,6 +16,9 @@ import java.util.stream.IntStream;
 ///
 /// The levels are the bands of NEWS2 (Royal College of Physicians, 2017) and the events of the WARD
 /// project (trial NCT04305262). `docs/analysis-cohort.md` names the source of each level and time.
+///
+/// A *limit* is an end of the vital sign's normal range, as set by the analysis template. NEWS2 is
+/// an early warning score, and its *parameters* are the standard vital signs, such as pulse.
 record Threshold(double level, double seconds, Severity severity) {
   /// How far beyond its limit a sign without published thresholds must be, as a fraction of the
   /// limit.
@@ -36,6 +39,8 @@ record Threshold(double level, double seconds, Severity severity) {
       return List.of();
     }
     Column.Parameter parameter = column.news2().orElse(null);
+    // Published thresholds exist only for NEWS2's parameters. Those that depend on age are for
+    // adults, so they are skipped if the template turns NEWS2 off.
     List<Threshold> published =
         parameter == null || (!tables.news2() && DEPEND_ON_AGE.contains(parameter))
             ? List.of()
@@ -47,6 +52,9 @@ record Threshold(double level, double seconds, Severity severity) {
       return List.of(
           new Threshold(limit + step, 60, MODERATE), new Threshold(limit + 2 * step, 60, SEVERE));
     }
+    // `nearest` is the closest that a threshold may be to the normal values. It is enforced only if
+    // the template widened the limit, or if SpO2 scale 2 lowers it to 84. Multiplying by `side`
+    // makes one comparison serve both limits: the product is positive if `nearest` is further out.
     boolean limitWidened = hasWiderLimitThanStandard(column, side);
     double nearest =
         parameter == Column.Parameter.SPO2 && tables.spo2Scale() == 2 ? Math.min(limit, 84) : limit;

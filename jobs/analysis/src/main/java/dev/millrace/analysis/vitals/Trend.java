@@ -7,7 +7,11 @@ final class Trend {
   private long count;
   private double meanTime;
   private double meanValue;
+
+  /// The sum of `(time - meanTime)²` over all points.
   private double squares;
+
+  /// The sum of `(time - meanTime) * (value - meanValue)`. The slope is `products / squares`.
   private double products;
 
   void add(double seconds, double value) {

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// statistics to the report. Each sign is handled by a [SignSeries]. Not thread-safe.
 ///
 /// The input is a sequence of *moments*, each of which holds one person's values at one time.
-/// Moments must be grouped by person, because only one person's state is kept at a time.
+/// Moments must be grouped by person, because only one person's state is kept at a time. A *field*
+/// is the index of a column in `Columns.all`.
 public final class VitalSigns implements Algorithm {
   private static final int MAX_SERIES = 30_000;
   private static final int MAX_CHARTS = 256;
@@ -65,14 +66,24 @@ public final class VitalSigns implements Algorithm {
   private final @Nullable SignSeries[] series;
 
   private final Map<Integer, String> chartFiles = new HashMap<>();
+
+  /// Maps each person's name, ignoring case, spaces, `_` and `-`, to the first spelling seen.
   private final Map<String, String> spellings = new HashMap<>();
+
   private @Nullable String person;
   private FrozenValues frozen;
   private ZeroReadings zeros;
+
+  /// The number of the current person's rows so far. It stays 0 unless the table is `wide`.
   private long moments;
+
   private long firstMicros;
   private long lastMicros;
+
+  /// The greatest time in the person's rows. It exceeds `lastMicros` after the clock is set back.
   private long latestMicros;
+
+  /// The sum of the forward time steps between the person's rows.
   private long elapsedMicros;
 
   /// The number of sections in the current person's recording. A new section begins each time the
@@ -130,6 +141,9 @@ public final class VitalSigns implements Algorithm {
       if (isVitalSign[field]) {
         SignSeries signSeries = series(observation.person(), field);
         double value = cells.value(i);
+        // Cleaning drops a 0 as "no signal", which makes its value NaN, but the 0 may be a real
+        // reading. Adding NaN would cancel the sign's NEWS2 points, so a dropped zero is withheld
+        // from `combined` if the patient's score has been staying at a trigger level.
         boolean droppedZero = Double.isNaN(value) && cells.number(i) == 0;
         if (!droppedZero || !combined.isInEpisode()) {
           combined.add(field, value);
@@ -163,6 +177,8 @@ public final class VitalSigns implements Algorithm {
   @Override
   public void addAll(String name, EvenRows rows) throws IOException {
     for (int from = 0, count = rows.count(); from < count; ) {
+      // Find the range `from` to `to` that can be added in bulk. It starts as the rest of the
+      // grid's time step, and each sign may shorten it. If it ends up empty, add a single row.
       int to = name.equals(person) && !zeros.anyAtZero() ? grid.endOfStep(rows, from) : from;
       for (int i = 0; i < rows.width() && to > from; i++) {
         SignSeries signSeries = series[rows.field(i)];
@@ -254,6 +270,8 @@ public final class VitalSigns implements Algorithm {
     long interval = 0;
     for (int field : signs) {
       Column column = columns.get(field);
+      // A sign for which this person has no cell is left out of their statistics. In a wide table,
+      // it is still reported if it has a valid range or if the person has no name.
       if (series[field] == null && (!wide || (!name.isEmpty() && column.min().isEmpty()))) {
         if (wide) {
           findings.channel(column.name(), column.unit().orElse("")).countMissing(moments);
@@ -263,6 +281,8 @@ public final class VitalSigns implements Algorithm {
       SignSeries signSeries = series(name, field);
       statistics.put(column.name(), finish(name, field, signSeries));
       signSeries.finishZeros().ifPresent(zeroStretches::add);
+      // Keep the shortest measurement interval of any sign, where 0 means unknown. The recording's
+      // duration includes one such interval after the last row of each clock section.
       interval =
           interval == 0
                   || (signSeries.intervalMicros() > 0 && signSeries.intervalMicros() < interval)

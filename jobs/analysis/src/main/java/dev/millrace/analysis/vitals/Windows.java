@@ -92,6 +92,7 @@ final class Windows {
       minTenths = Math.min(minTenths, tenths);
       maxTenths = Math.max(maxTenths, tenths);
     }
+    // A counting sort doesn't pay off if it needs many more counters than there are values.
     if ((long) maxTenths - minTenths > 4L * count) {
       return false;
     }

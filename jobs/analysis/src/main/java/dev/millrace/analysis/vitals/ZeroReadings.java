@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// When a sensor is loose, the zeros are brief, and the patient's other values are the same before,
 /// during and after them. This class therefore watches the other sensors while one reads 0, and
 /// `classify` judges each period of zeros when it ends. A sensor is *alive* if it has a recent
-/// reading that is not 0. See `docs/design/analysis.md`.
+/// reading that is not 0. A vital sign is *abnormal* if it is outside its normal range, and
+/// *failing* if it has dropped sharply or is far outside that range (see `Sensor.isFailing`). See
+/// `docs/design/analysis.md`.
 final class ZeroReadings {
   private static final long SECOND = 1_000_000;
   private static final long MINUTE = 60 * SECOND;
@@ -39,15 +41,28 @@ final class ZeroReadings {
 
   private final class Sensor {
     final Column column;
+
+    /// The vital sign that the sensor measures. Several sensors may measure the same one.
     final Column.Parameter parameter;
+
+    /// The last non-zero reading.
     double value = Double.NaN;
+
     double baseline = Double.NaN;
+
+    /// The time of the last reading, whether zero or not.
     long cellMicros = NONE;
+
+    /// The time between the last two readings.
     long stepMicros;
+
     long valuesInARow;
     long zeroMicros = NONE;
     long totalZeroMicros;
+
+    /// Whether the sensor has ever given two non-zero readings in a row.
     boolean continuous;
+
     Optional<Report.Zeros> worst = Optional.empty();
 
     // The following fields describe the latest period of zeros, which may have brief interruptions:
@@ -59,6 +74,8 @@ final class ZeroReadings {
     //   stopped together with SpO2.
     // - `probeOff`: SpO2 dropped to 0 together with this pulse, as when an oximeter comes off.
     // - `noBackupSensor`: at some point, no other sensor for the same vital sign was alive.
+    // - `noOtherSensorAlive`: the zeros followed values, and no sensor at all was alive at any
+    //   comparison since.
     long fromMicros;
     long resumeByMicros = NONE;
     boolean followsValues;
@@ -228,6 +245,7 @@ final class ZeroReadings {
   }
 
   private void compareWithOtherSensors(Sensor zeroSensor) {
+    // Matches the sensors that dropped to 0 at about the same time as `zeroSensor`.
     Predicate<Sensor> stopped =
         other ->
             other.isZero()
@@ -248,6 +266,7 @@ final class ZeroReadings {
         zeroSensor.otherVitalSignFailing = zeroSensor.otherVitalSignFailing || other.isFailing();
       }
     }
+    // Count each step only once, at the moment when `zeroSensor` itself has a reading.
     zeroSensor.otherVitalSignAbnormalMicros +=
         abnormal && zeroSensor.cellMicros == nowMicros ? zeroSensor.stepMicros : 0;
     if (zeroSensor.parameter == Column.Parameter.PULSE) {
@@ -279,6 +298,8 @@ final class ZeroReadings {
     return false;
   }
 
+  /// Ends a sensor's run of zeros, and keeps the period if it is the sensor's worst so far. A
+  /// period is ignored if it is under ten seconds, or if another sensor covered the same sign.
   private void end(Sensor sensor, boolean atEndOfRecording) {
     long toMicros = sensor.cellMicros + sensor.stepMicros;
     long length = toMicros - sensor.fromMicros;
@@ -297,7 +318,8 @@ final class ZeroReadings {
           Stream.concat(sensor.worst.stream(), Stream.of(found)).max(Report.Zeros.WORST_LAST);
     }
     if (!atEndOfRecording) {
-      // A few values between long stretches of zeros don't count as a recovery.
+      // A few values between long stretches of zeros don't count as a recovery. The period
+      // continues if the zeros return within a third of this run's length, up to one minute.
       sensor.resumeByMicros = toMicros + Math.min(MINUTE, (toMicros - sensor.zeroMicros) / 3);
       sensor.zeroMicros = NONE;
       sensor.valuesInARow = 0;
@@ -305,6 +327,9 @@ final class ZeroReadings {
     }
   }
 
+  /// Chooses the explanation for a period of zeros. Zeros of a sign other than the pulse are put
+  /// down to a loose sensor unless they follow real values and last at least a minute. After that,
+  /// the first rule that finds evidence of a real event wins.
   private Report.Zeros.Context classify(
       Sensor sensor, long lengthMicros, boolean atEndOfRecording) {
     boolean pulse = sensor.parameter == Column.Parameter.PULSE;

@@ -24,6 +24,7 @@ final class ArchiveLabels {
                     .flatMap(ArchiveLabels::requestedPaths)
                     .filter(name -> name.startsWith(SCHEME)))
             .length();
+    // `FAITHFUL` changes only the characters that could escape the target folder on Windows.
     return EntryNames.FAITHFUL.of(
         inputs.labels().stream()
             .map(label ->

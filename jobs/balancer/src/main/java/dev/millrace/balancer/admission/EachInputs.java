@@ -48,6 +48,7 @@ final class EachInputs {
   /// The names of all inputs and companions, without versions.
   private final Set<ObjectRef> names;
 
+  /// The paths on the user's machine of the inputs that were uploaded from there.
   private final Set<String> localPaths;
 
   /// @param validated the validated job request
@@ -118,6 +119,8 @@ final class EachInputs {
     }
   }
 
+  /// Groups a main input with its companions. A companion that the request doesn't list is looked
+  /// up in the main input's folder.
   private InputGroup group(String label) {
     ObjectRef main = Objects.requireNonNull(byLabel.get(label));
     List<ObjectRef> versions = new ArrayList<>(List.of(main));

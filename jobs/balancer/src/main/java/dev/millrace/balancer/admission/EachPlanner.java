@@ -73,6 +73,8 @@ public final class EachPlanner {
     Map<String, InputGroup> inputsByOutput = inputs.byOutput(outputsAreFolders);
     List<KeySelection> localFolders = request.orphans().localFolders();
     var folder = new OutputFolder(catalog, validated.bucket(), validated.key(), validated.owner());
+    // Orphans can exist only if the inputs come from a prefix or a local folder. Only then must the
+    // listing include outputs other than the requested ones. Files that are inputs are ignored.
     OutputFolder.Contents stored =
         folder.read(
             inputsByOutput.keySet(),
@@ -231,6 +233,8 @@ public final class EachPlanner {
     };
   }
 
+  /// Returns the paths of the outputs that meet all conditions in the class comment. A path with
+  /// several output sets has files from several jobs, so it is never up to date.
   private Set<String> upToDate(
       ValidatedRequest validated,
       Map<String, InputGroup> inputsByOutput,

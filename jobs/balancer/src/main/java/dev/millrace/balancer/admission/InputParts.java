@@ -29,7 +29,7 @@ record InputParts(List<Part> parts) {
   /// @param refs the matching objects
   record Prefixed(PrefixInput prefix, Sha256 digest, List<ObjectRef> refs) implements Part {}
 
-  /// The digest of all inputs.
+  /// The digest of all inputs, which is part of the key under which a result is found for reuse.
   Sha256 digest() {
     ResultKey.Inputs digest = new ResultKey.Inputs();
     for (Part part : parts) {

@@ -144,6 +144,8 @@ final class KnownWorkers implements Workers.Listener {
     return started;
   }
 
+  /// Returns the worker's running or successful test. Starts a new test if there is none, or if the
+  /// last one failed.
   @GuardedBy("this")
   private CompletableFuture<TestedSandbox> test(KnownWorker knownWorker) {
     return tests.compute(

@@ -149,6 +149,7 @@ public final class OfferedPrograms implements AutoCloseable {
   }
 
   private void requireCapacity(Program program, TaskLimits limits) {
+    // A suitable worker may be alive but not have sent its offer yet, so wait before refusing.
     if (offers().isEmpty() || CapacityRule.refusal(limits, offers()).isPresent()) {
       workers.awaitLiveWorkers();
     }

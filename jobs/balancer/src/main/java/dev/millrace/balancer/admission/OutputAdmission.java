@@ -23,8 +23,11 @@ record OutputAdmission(Catalog catalog) {
   /// here, to save the computation. The authoritative check takes place when the job publishes its
   /// outputs.
   JobOptions optionsWithOverwritePolicy(JobRequest request, boolean singleOutput) {
+    // A workflow step keeps the policy that `StepAdmission` gave it, even if it writes nothing. The
+    // policy has a *cutoff*, a position in the catalog's order of commits, which the step needs for
+    // its snapshot of the files that it reads.
     if (request.program().isStep()) {
-      return request.options(); // Even a step that can't write needs the cutoff, for its snapshot.
+      return request.options();
     }
     if (request.outputBucket().filter(bucket -> !bucket.system()).isEmpty()) {
       return request.options().withOverwrite(Optional.empty());

@@ -30,7 +30,9 @@ final class Prefixes {
 
   /// Lists the current versions of the objects under a prefix.
   ///
-  /// @param includeFolderMarkers whether folder markers count as inputs
+  /// @param includeFolderMarkers whether folder markers (objects that only stand for a folder)
+  ///   count as inputs
+  /// @param mayBeEmpty whether it is acceptable for nothing to match
   /// @throws MillraceException NO_SUCH_BUCKET; NO_SUCH_KEY if nothing matches; INVALID_ARGUMENT if
   ///   too many objects match
   Prefixed list(

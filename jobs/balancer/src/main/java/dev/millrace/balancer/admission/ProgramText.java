@@ -33,6 +33,8 @@ public final class ProgramText {
   /// @throws MillraceException INVALID_ARGUMENT if the text is too long. The message includes the
   ///   program and the limit
   static void check(Program program) {
+    // A long list of `--with` files has a limit of its own, so `bytes` leaves it out and
+    // `listBytes` is its size. A short list counts as part of the text, and `listBytes` is 0.
     long bytes =
         WithFiles.areMany(program)
             ? bytes(program.with(program.settings().withFiles(List.of())))

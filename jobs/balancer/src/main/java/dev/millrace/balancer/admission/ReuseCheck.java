@@ -40,6 +40,7 @@ public record ReuseCheck(Catalog catalog) {
     if (!program.startsProcesses() || program.isQuery()) {
       return true;
     }
+    // If the earlier job itself reused a result, check the job that actually computed it.
     return job(earlier)
         .flatMap(
             job -> job.reusedFrom().isPresent() ? job(job.reusedFrom().get()) : Optional.of(job))
@@ -49,6 +50,8 @@ public record ReuseCheck(Catalog catalog) {
         .isPresent();
   }
 
+  /// Whether a job's output is known to be complete. It may not be if a task left a background
+  /// process running, because that process was stopped and may still have been writing.
   private boolean isComplete(Job job) {
     // Without a recorded sandbox, a worker of release 0.5 or earlier may have run the job. Its
     // result is reused only if the command can't have started a background process.

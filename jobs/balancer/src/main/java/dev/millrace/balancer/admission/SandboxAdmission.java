@@ -50,6 +50,8 @@ public final class SandboxAdmission {
     if (!program.startsProcesses() || request.options().unsandboxed()) {
       return request.withSandbox(Optional.empty());
     }
+    // A job is trusted if the node's owner or an administrator submitted it directly. Only a
+    // trusted job may run without a sandbox.
     boolean trusted = request.options().requiredSandbox().trusted();
     Predicate<SandboxLevel> allowed =
         level -> refusal(program, new JobSandbox(level, trusted)).isEmpty();
@@ -59,11 +61,14 @@ public final class SandboxAdmission {
     // If there are no workers, the job waits for one at any of its preferred levels.
     List<SandboxLevel> levels =
         offered.isEmpty() ? List.of(SandboxLevel.values()) : List.copyOf(offered);
+    // `levels` is ordered weakest first. Take the weakest preferred level or, if there is none, the
+    // strongest available one, which `require` rejects unless the policy allows it.
     var chosen =
         new JobSandbox(
             levels.stream().filter(preferred).findFirst().orElse(levels.getLast()), trusted);
     require(program, chosen);
     JobRequest assigned = request.withSandbox(Optional.of(chosen));
+    // A job without a sandbox can read anything, so it neither reuses nor shares results (`APART`).
     return chosen.level() == SandboxLevel.NONE
         ? assigned.with(program, JobRequest.Reuse.APART)
         : assigned;

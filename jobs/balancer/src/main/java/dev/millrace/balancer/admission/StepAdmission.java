@@ -98,8 +98,8 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
   }
 
   private static void validate(JobRequest request, Step step) {
-    // This method's caller adds an overwrite policy to every step that it accepts. A request that
-    // repeats an earlier step's job therefore has one too, and is rejected here.
+    // `complete` adds an overwrite policy to every step that it accepts. A request that repeats an
+    // earlier step's job therefore has one too, and is rejected here.
     if (request.options().overwrite().isPresent()) {
       throw MillraceException.invalid(
           "step: it changes its folders in place, so it can't be repeated or given an overwrite policy: resume its workflow instead");
@@ -115,6 +115,8 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
       throw MillraceException.invalid(
           "step: it has no image: add one with 'millrace environments add', and name its stored file in environmentArchive");
     }
+    // `step.program` builds the program from only the step and its image. If the request's settings
+    // differ from that program's, the request has some other option.
     if (!(request.program() instanceof Program.Executable command)
         || command.reduce().isPresent()
         || !command.shipped().isEmpty()
@@ -212,7 +214,8 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
   /// Replaces [Step#ANY_MEMORY], which means that the step asked for no particular amount, with a
   /// real memory limit. The limit is the step's cores multiplied by the memory per core of the
   /// worker that has the least, so that steps can use all cores of every worker. For example, if
-  /// that worker has 8 cores and 16 GiB, a step with 2 cores gets 4 GiB.
+  /// that worker has 8 cores and 16 GiB, a step with 2 cores gets 4 GiB. If no worker with enough
+  /// cores reports its capacity, the step gets 2 GiB per core.
   private TaskLimits withResolvedMemory(TaskLimits limits) {
     if (limits.memoryBytes() != Step.ANY_MEMORY) {
       return limits;

@@ -80,6 +80,7 @@ public record OutputFolder(
     Stream<OutputSet> sets(ObjectKey folder) {
       int found = files.values().stream().mapToInt(List::size).sum();
       boolean allFilesFound = job.files().filter(all -> all.count() == found).isPresent();
+      // An output is a folder (`isFolder`) unless its file's key is the output's own path.
       return files.entrySet().stream()
           .map(set ->
               new OutputSet(
@@ -122,6 +123,8 @@ public record OutputFolder(
       findWriters(files, writers);
       for (Listed file : files) {
         Writer writer = writers.get(JobVersions.family(file.version()));
+        // Add the file to its writer's output set. If it belongs to none, but lies inside a
+        // requested output's folder, report it as foreign.
         if ((writer == null || !writer.addIfOwnOutput(path(file), file.in(bucket)))
             && liesUnder(file, outputs)) {
           foreignFiles.add(path(file));
@@ -138,7 +141,8 @@ public record OutputFolder(
         markedFolders);
   }
 
-  /// Returns the prefixes to list within the folder. None is a prefix of another.
+  /// Returns the prefixes to list within the folder, where `""` lists all of it. An output is left
+  /// out if another one is its prefix: listing `a` also finds `ab`, which must not be found twice.
   private static Stream<String> prefixes(Set<String> outputs, boolean includeOtherPaths) {
     return includeOtherPaths || outputs.size() > FEW_OUTPUTS
         ? Stream.of("")

@@ -197,6 +197,7 @@ public final class OutputPublisher {
         files.stream()
             .collect(Collectors.groupingBy(file -> outputOf(file, spec, groups.keySet())));
     Map<String, Change> changes = new LinkedHashMap<>();
+    // The index of each group's main input among the job's inputs, which include the companions.
     int input = 0;
     for (Map.Entry<String, InputGroup> group : groups.entrySet()) {
       if (finished.test(group.getValue().label())) {
@@ -269,6 +270,9 @@ public final class OutputPublisher {
     }
   }
 
+  /// Stores the output of one input without checking for conflicts. A single new file needs only a
+  /// plain commit, and anything more is applied in one `ReplaceOutputs` command. If an unfinished
+  /// upgrade rules that out, the new files are committed one by one and the outdated ones remain.
   private void store(BucketName bucket, Change change) {
     if (change.files().size() > 1 || !change.outdated().isEmpty()) {
       try {

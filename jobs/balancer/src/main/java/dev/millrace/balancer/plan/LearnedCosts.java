@@ -53,6 +53,8 @@ public final class LearnedCosts {
       if (variance < MIN_SPREAD * MIN_SPREAD * meanBytes * meanBytes) {
         return new Cost(0, meanPerByte);
       }
+      // The slope is the covariance of size and time, divided by the variance of the size. It is
+      // capped at the mean time per byte, so that the intercept (the startup time) isn't negative.
       double slope = (product / count - bytes * nanos / (count * count)) / variance;
       double perByte = Math.clamp(slope, MIN_SLOPE * meanPerByte, meanPerByte);
       return new Cost(nanos / count - perByte * meanBytes, perByte);

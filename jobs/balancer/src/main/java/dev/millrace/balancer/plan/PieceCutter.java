@@ -92,6 +92,8 @@ public final class PieceCutter {
           case Split.Bytes bytes -> Math.clamp(bytes.leastBytes(), 1, MAX_BYTES);
           case Split.Lines _, Split.Records _, Split.WholeFile _ -> MIN_BYTES;
         };
+    // Start from the program's minimum, and lower it to a quarter of one slot's share of the input.
+    // Never go below the size that is worth a task, unless a slot's whole share is even smaller.
     long slotBytes = layout.totalBytes() / slots;
     long efficientBytes =
         Math.max(
@@ -278,6 +280,8 @@ public final class PieceCutter {
     return Math.min(latest, layout.start(input) + layout.sizeBytes(input));
   }
 
+  /// Returns the end of a piece that begins at `at` and consists of whole inputs. It takes one
+  /// non-empty input of any size, and then as many more as `targetBytes` and `packedInputs` allow.
   private long packInputs(long at, long targetBytes) {
     int packed = 0;
     long end = at;
@@ -333,10 +337,12 @@ public final class PieceCutter {
   private long choosePieceEnd(long at, long targetBytes) {
     long total = layout.totalBytes();
     long packed = packedEnd(at);
+    // Go to the end of the input if the rest fits into one piece, and a piece of the target size
+    // would leave less than half a minimum piece behind.
     if (packed == total
         && total - at <= maxPieceBytes
         && total - at - targetBytes < minPieceBytes / 2) {
-      return finalPieceEnd(at, targetBytes); // avoids a tiny final piece
+      return finalPieceEnd(at, targetBytes);
     }
     long end = Math.min(total, at + targetBytes);
     if (packed <= end) {
@@ -353,6 +359,7 @@ public final class PieceCutter {
     if (edge > 0) {
       return edge;
     }
+    // Round the end down to the largest storage unit that keeps at least half of the target size.
     long runEnd = end - (end - layout.start(input)) % Limits.RUN_BYTES;
     if (targetBytes >= Limits.RUN_BYTES
         && runEnd - at >= Math.max(minPieceBytes, targetBytes / 2)) {

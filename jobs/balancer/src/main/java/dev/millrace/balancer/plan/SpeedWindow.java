@@ -12,6 +12,7 @@ public final class SpeedWindow {
 
   private final Deque<Sample> samples = new ArrayDeque<>();
 
+  /// Records the cumulative byte count. A call within 100 ms of the last sample is ignored.
   public void sample(long nowNanos, long bytes) {
     Sample last = samples.peekLast();
     if (last != null && nowNanos - last.nanos() < STEP_NANOS) {

@@ -46,8 +46,11 @@ public final class PartialReuse {
   public record Found(
       JobId from, Optional<WrappedKey> key, TakeOver takeOver, List<Piece> remainingPieces) {}
 
-  /// Returns the plan that lets the job skip the most input, or empty if nothing can be reused. A
-  /// program whose `stateForShiftedInputs` returns empty does not support partial reuse.
+  /// Returns the plan that lets the job skip the most input, or empty if nothing can be reused.
+  ///
+  /// A reused input may have another position in the new job, so the program must be able to adapt
+  /// a task's saved state to that. If its `stateForShiftedInputs` returns empty, it can't, and it
+  /// doesn't support partial reuse.
   ///
   /// @param cut cuts some inputs into pieces, as if they were the job's only inputs
   public Optional<Found> find(Admitted job, Function<InputLayout, List<Piece>> cut) {
@@ -87,6 +90,8 @@ public final class PartialReuse {
     return best;
   }
 
+  /// Whether the earlier job's result (its `answer`) has as many copies as the new job's output
+  /// bucket requires.
   private boolean hasAllCopies(Admitted job, ReusableJob earlier) {
     Bucket target = catalog.query(new CatalogQuery.GetBucket(job.spec().outputBucket()));
     return store.hasAllCopies(earlier.answer().stored().content(), target.policy());

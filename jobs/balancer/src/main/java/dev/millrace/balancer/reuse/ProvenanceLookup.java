@@ -56,6 +56,8 @@ public final class ProvenanceLookup {
         folder(spec.inputs()));
   }
 
+  /// Returns the folder that contains all inputs, or empty if there is none or if it is in a system
+  /// bucket, as with uploaded local files.
   private static Optional<String> folder(List<ObjectRef> inputs) {
     return Optional.of(
             KeyPaths.commonParent(inputs.stream().map(ref -> ref.bucket() + "/" + ref.key())))
@@ -87,6 +89,8 @@ public final class ProvenanceLookup {
         || e.code() == ErrorCode.NO_SUCH_BUCKET;
   }
 
+  /// Follows the chain of earlier jobs, newest first. Each job reused either the whole result of
+  /// the next one (`reusedFrom`), or some of its task results (`tookFrom`).
   private List<Explanation.Ancestor> ancestors(Job job) {
     List<Explanation.Ancestor> ancestors = new ArrayList<>();
     Optional<Provenance> from = job.provenance();

@@ -47,7 +47,9 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
   /// the catalog.
   static final long MAX_KEPT_STATE_BYTES = 2L << 20;
 
+  /// The overhead that is counted for each stored piece, on top of its state.
   private static final int PIECE_BYTES = 64;
+
   private static final ReusedParts NOTHING = new ReusedParts(List.of(), List.of(), 0);
 
   public ReusedParts {
@@ -99,6 +101,8 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
               result.node()));
       keptBytes += PIECE_BYTES + result.state().length();
       long end = result.inputOffset() + result.inputBytes();
+      // `after` is the input in which the next piece begins. If this piece ends exactly on an input
+      // boundary, it completes a group.
       int after = end == layout.totalBytes() ? layout.inputs() : layout.inputAt(end);
       if (after == layout.inputs() || layout.start(after) == end) {
         groups.add(new AnswerParts.Group(after - firstInput, pieces));
@@ -171,6 +175,8 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
     }
   }
 
+  /// Indexes the earlier job's groups by their first input. A group is left out if it has no bytes,
+  /// or if the program can't adapt the state of one of its pieces to a new position.
   private static Map<Token, List<Group>> index(
       AnswerParts parts, List<Token> earlierInputs, Call call) {
     Map<Token, List<Group>> groupsByFirstInput = new HashMap<>();

@@ -53,7 +53,10 @@ public final class AttemptLog {
   static final long MAX_SAVE_DELAY_NANOS = 1_000_000_000L;
 
   private final Map<AttemptId, TaskAttempt> running = new HashMap<>();
+
+  /// The attempts in the history, by index. Indexes number all of the job's attempts from 0.
   private final NavigableMap<Integer, TaskAttempt> kept = new TreeMap<>();
+
   private final Map<Integer, TaskAttempt> unsaved = new TreeMap<>();
   private final Map<NodeId, NodeWork> nodes = new TreeMap<>();
 
@@ -64,7 +67,10 @@ public final class AttemptLog {
   private final Set<AttemptId> announced = new HashSet<>();
 
   private ResourceUsage usage = ResourceUsage.NONE;
+
+  /// The index of the first attempt that this balancer records for the job.
   private int firstIndex;
+
   private int nextIndex;
   private long beganMillis;
   private long beganNanos;
@@ -85,6 +91,8 @@ public final class AttemptLog {
     Set<TaskId> done = recorded.stream().map(TaskResult::id).collect(Collectors.toSet());
     for (TaskAttempt attempt : earlier.attempts()) {
       kept.put(attempt.index(), attempt);
+      // An attempt left no result if it was still running when the history was saved, or if it
+      // finished but its result never reached the catalog.
       if (attempt.outcome() == Outcome.RUNNING
           || (attempt.outcome() == Outcome.FINISHED && !done.contains(attempt.task()))) {
         replace(attempt, attempt.with(Outcome.ABANDONED, ""));

@@ -9,10 +9,13 @@ import java.util.Set;
 
 /// Decides whether a failed task is retried, and whether its failure ends the job. Pure.
 ///
-/// The [FailureKind] determines whether a task is retried. If a task's program fails or hits a
-/// limit on its last try, the task is *set aside*: the other tasks continue, and the user can rerun
-/// it alone later. A job ends immediately if too many of its tasks are set aside, or if a task runs
-/// out of tries for any other reason.
+/// The [FailureKind] determines whether a task is retried. An attempt is *lost* if it failed
+/// through no fault of its program, for example because a node was unavailable. A `FINAL` failure,
+/// such as bad input, would only happen again and is never retried.
+///
+/// If a task's program fails or hits a limit on its last try, the task is *set aside*: the other
+/// tasks continue, and the user can rerun it alone later. A job ends immediately if too many of its
+/// tasks are set aside, or if a task runs out of tries for any other reason.
 ///
 /// @param clustered whether the job runs in a cluster, where a task can move to another worker and
 ///   outputs can be lost

@@ -43,6 +43,7 @@ public final class InheritedAttempts {
 
   public void add(Item item) {
     HeldAttempt held = item.held();
+    // The byte range comes from a worker. Ignore the attempt if it is negative or would overflow.
     if (held.inputOffset() >= 0
         && held.inputBytes() >= 0
         && held.inputBytes() <= Long.MAX_VALUE - held.inputOffset()) {

@@ -42,18 +42,19 @@ import java.util.function.Predicate;
 /// A resumed job starts in `Running`, or in the next phase if all tasks of its first stage are
 /// already recorded.
 ///
-/// [StageRun] holds the tasks of the current stage. Task results are recorded in the catalog in
-/// batches, so that the job can resume after a restart. `Stopping` lasts until the running attempts
-/// have stopped, or for two seconds. [FailureRule] decides what happens when a task fails. The job
-/// also fails if its output files can't be published together.
+/// A *stage* ([StageRun]) is one round of tasks: stage 0 reads the input, and each later stage
+/// reads the results of the one before. Task results are recorded in the catalog in batches, so
+/// that the job can resume after a restart. `Stopping` lasts until the running attempts have
+/// stopped, or for two seconds. [FailureRule] decides whether a failed task is retried or *set
+/// aside* for the user to rerun. The job also fails if its files can't be published together.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 public final class JobRun {
   /// How long attempts may take to stop before a job ends without them.
   private static final long STOP_NANOS = 2_000_000_000L;
 
-  /// How many times to resend results rejected with CHUNK_GONE, while the volume map doesn't yet
-  /// show which chunks were lost.
+  /// How often to resend results that the catalog rejects because a chunk is lost (CHUNK_GONE).
+  /// This bridges the time until the volume map shows which chunks, so their tasks can be rerun.
   public static final int UNEXPLAINED_REFUSALS = 8;
 
   private final Combine combine;
@@ -314,6 +315,7 @@ public final class JobRun {
     }
     boolean any = repeatInStage(stage, lost, cause);
     stages.subList(stage.stage() + 1, stages.size()).forEach(later -> later.repeat(lost, cause));
+    // Go back one stage at a time, as long as the current stage needs lost outputs to finish.
     while (!stage.complete()
         && stage.setAsideTasks() == 0
         && stage.stage() > 0
@@ -413,8 +415,9 @@ public final class JobRun {
           unrecorded.due(now) || !attempts.announced().isEmpty()
               ? new CatalogAction.Save(batch())
               : await;
-      // Record results first: the next stage reads them from the catalog, and publishing frees
-      // unused chunks. A small reduction gets them in its task order, and they have no chunks.
+      // Record the results before planning: the next stage reads them from the catalog, and
+      // publishing frees unused chunks. The exception is a reduction of small results, which have
+      // no chunks and are sent to the worker in the message that assigns the task.
       case Phase.Planning _ ->
           unrecorded.isEmpty()
                   || (combine instanceof Combine.Aggregate
@@ -447,6 +450,7 @@ public final class JobRun {
       return new CatalogAction.End(
           JobState.FAILED, message, List.copyOf(failures), stage.finishedTasks() > 0);
     }
+    // Keep the finished tasks for a retry if there are any, in this stage or in an earlier one.
     boolean keep = stage.stage() + stage.finishedTasks() > 0;
     ErrorMessage message =
         keep ? JobViews.tasksFailedError(job.id(), stage, why) : JobViews.failed(job.id(), why);
@@ -484,6 +488,7 @@ public final class JobRun {
     unrecorded.recorded(count, now);
     refusals = 0;
     backoff.reset();
+    // Once a recomputed stage is fully recorded, continue with the next, which is already planned.
     if (planning() && redoingStage() && unrecorded.isEmpty()) {
       switchToStage(stage.stage() + 1);
       enter(new Phase.Running(Optional.empty()));
@@ -491,7 +496,8 @@ public final class JobRun {
     }
   }
 
-  /// Handles a failure to record results. A running job retries later, as they only save work.
+  /// Handles a failure to record results. A running job carries on and retries later, since
+  /// recording only saves work after a restart. It fails if CHUNK_GONE persists.
   public void recordFailed(MillraceException why, long now) {
     if (stopping()) {
       unrecorded.drop();

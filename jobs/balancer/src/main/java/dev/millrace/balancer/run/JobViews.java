@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 /// Builds the progress reports of jobs that aren't running on this balancer, and the error messages
 /// that explain why a job ended.
 public final class JobViews {
-  /// The revision of every ended job. It is larger than any that a running job reaches, but still
-  /// exact as a double for JSON clients.
+  /// The revision (the change counter of a progress report) of every ended job. It is larger than
+  /// any that a running job reaches, but still exact as a double for JSON clients.
   static final long ENDED_REVISION = (1L << 53) - 1;
 
   /// The attempt number in the failure that `suspectedCrashFailure` builds, which is recorded after

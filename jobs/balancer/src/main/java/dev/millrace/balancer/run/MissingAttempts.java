@@ -126,6 +126,8 @@ public final class MissingAttempts {
       int deaths = run.stage().history(piece.task()).deaths();
       if (isWaitingIn(attempt, run.stage()) && deaths >= run.rule().maxWorkerDeaths()) {
         ErrorMessage error = JobViews.crashedWorkersError(attempt.task(), deaths);
+        // Record a start and an immediate failure, without running the task. It has reached the
+        // limit on worker deaths, so `failed` sets it aside instead of retrying it.
         run.started(piece.task(), now);
         run.failed(
             piece,
