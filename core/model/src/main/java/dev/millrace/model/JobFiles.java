@@ -5,7 +5,8 @@ import java.util.Optional;
 
 /// The number and total size of the files that a job produced.
 ///
-/// @param step how the command ended, if the job is a workflow step
+/// @param step how the job's command ended, if the job is a workflow step (one command that an
+///   external workflow engine submitted)
 public record JobFiles(int count, long sizeBytes, Optional<StepResult> step) {
   /// The files of a job that isn't a step.
   public JobFiles(int count, long sizeBytes) {

@@ -5,6 +5,9 @@ import dev.millrace.base.SandboxLevel;
 /// The sandbox isolation that the server has chosen for a job. A client can't choose it: the
 /// gateway checks `trusted`, and the balancer (job scheduler) replaces `level`.
 ///
+/// From weakest to strongest, the levels are `NONE`, `RESTRICTED`, `WATCHED` and `FULL`. Only the
+/// last two use Linux namespaces, which give a command the same file paths on every machine.
+///
 /// @param level the weakest level at which a task of the job may run
 /// @param trusted whether the node's owner or an administrator submitted the job directly, rather
 ///   than through an automation rule. Only a trusted job may run without a sandbox

@@ -76,11 +76,13 @@ public final class JobVersions {
     return new Id128(version.value().high(), version.value().low() >>> NUMBER_BITS);
   }
 
-  /// Whether `task` may have written part of `version`. A single-object result is assembled from
-  /// numbered pieces, and each task writes only the piece with its own number.
+  /// Whether `task` may have written piece number `piece` of `version`. A single-object result, or
+  /// a stage's intermediate output, is assembled from numbered pieces, and each task writes only
+  /// the piece with its own number. For any other version, see [#isFileOf].
   public static boolean mayWrite(JobId job, TaskId task, VersionId version, int piece) {
     if (version.equals(resultVersionId(job)) || version.equals(ofStage(job, task.stage()))) {
-      // The reduce step is task 1.0, and its piece number follows those of the first stage.
+      // The exception is the reduce step, which is task 0 of stage 1. Its piece comes after those
+      // of the first stage, so any piece number is accepted from it.
       return piece == task.task() || task.equals(new TaskId(1, 0));
     }
     return isFileOf(job, task, version);
@@ -88,6 +90,8 @@ public final class JobVersions {
 
   /// Whether [#ofFile] could have assigned this id to a file of the given task.
   public static boolean isFileOf(JobId job, TaskId task, VersionId version) {
+    // Undo the XOR to get the number that the class comment describes. For a file, its stage field
+    // is 0, its file field is not 0, and its lowest 24 bits are the task.
     long number = job.value().low() ^ version.value().low();
     return isDerived(resultVersionId(job), version)
         && number >>> STAGE_SHIFT == 0

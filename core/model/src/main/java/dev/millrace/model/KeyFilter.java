@@ -87,6 +87,8 @@ public final class KeyFilter {
           foldersOnly);
     }
 
+    /// Whether the pattern matches the path or a folder above it. For `a/b/c`, it tries `a`, `a/b`
+    /// and then, unless it matches only folders, `a/b/c`.
     boolean matches(String path) {
       for (int end = path.indexOf('/'); end >= 0; end = path.indexOf('/', end + 1)) {
         if (matchesTrailingNames(path.substring(0, end))) {
@@ -96,6 +98,8 @@ public final class KeyFilter {
       return !foldersOnly && matchesTrailingNames(path);
     }
 
+    /// Whether the pattern matches the last names of a path. For `a/b/c`, an unanchored pattern may
+    /// match `a/b/c`, `b/c` or `c`.
     private boolean matchesTrailingNames(String path) {
       if (anchored) {
         return names.matches(path);

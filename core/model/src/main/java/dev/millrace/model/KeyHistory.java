@@ -59,6 +59,9 @@ public record KeyHistory(List<Listed> entries) {
     if (newest().deleteMarker()) {
       return entries;
     }
+    // Walk from the newest entry to the oldest. `markers` holds the delete markers that were passed
+    // since the last version, and `liveContents` the contents of the newer versions that are not in
+    // the trash. `deleted` is true while the walk is among the versions of a deleted file.
     List<Listed> trash = new ArrayList<>();
     List<Listed> markers = new ArrayList<>();
     Set<ContentTag> liveContents = new HashSet<>();
@@ -69,8 +72,10 @@ public record KeyHistory(List<Listed> entries) {
         continue;
       }
       if (!markers.isEmpty()) {
+        // This was a file's last version before it was deleted.
         deleted = !liveContents.contains(ContentTag.of(entry));
       } else if (entry.sizeBytes() > 0 && liveContents.contains(ContentTag.of(entry))) {
+        // This earlier version was restored, so it and the file's older versions aren't deleted.
         deleted = false;
       }
       if (deleted) {

@@ -8,6 +8,8 @@ import java.util.stream.Stream;
 
 /// Treats keys as file paths. A folder path is either empty or ends with `/`.
 public final class KeyPaths {
+  /// A short file extension, with any compression suffix, such as `.txt` or `.csv.gz`. A dot at the
+  /// start of a name, as in `.env`, doesn't begin an extension.
   private static final Pattern EXTENSION =
       Pattern.compile("(?<=[^/])\\.\\w{1,5}(?:\\.gz|\\.zst)?$");
 

@@ -110,6 +110,9 @@ public final class KeyPattern {
     laterPartsMatch[length] = true;
     for (int i = parts.size() - 1; i >= 0; i--) {
       boolean[] thisPartMatches = new boolean[length + 1];
+      // `thisPartMatches[j]` is true if the current part and all later ones match from j on.
+      // For `**/`, `folderFollows` is true once there is a `/` at or after position j such that the
+      // later parts match the text after it.
       boolean folderFollows = false;
       for (int j = length; j >= 0; j--) {
         boolean hasCharacter = j < length;

@@ -38,6 +38,8 @@ public final class KeySelection {
   private final Optional<KeyPattern> pattern;
   private final KeyFilter filter;
   private final String prefix;
+
+  /// The index in a selected key at which its path (see the class comment) starts.
   private final int pathBegin;
 
   private KeySelection(String name, Reach reach, boolean wildcards, KeyFilter filter) {
@@ -168,6 +170,9 @@ public final class KeySelection {
   ///
   /// @param key a key that a recursive listing would select
   public String shown(String key) {
+    // The entry ends at the first `/` at or after `from`. For the key `d/x/y`, the names `d`, `d/`
+    // and `d*/` all list the contents of `d`, and show `d/x/`. The name `d*` lists the matches
+    // themselves, and shows `d/`.
     int from;
     if (pattern.isEmpty()) {
       from = key.equals(name) ? key.length() : under() ? name.length() : name.length() + 1;

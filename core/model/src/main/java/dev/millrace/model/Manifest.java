@@ -12,9 +12,10 @@ import java.util.stream.Collectors;
 ///
 /// @param shortfall present if a chunk was written with fewer copies than required, in which case
 ///   it describes the chunk with the fewest. Later repairs don't update it
-/// @param leasedMillis a catalog log timestamp from before the first chunk was written. It is
-///   absent outside a cluster, where garbage collection never removes the chunks of an active
-///   writer
+/// @param leasedMillis a catalog log timestamp from before the first chunk was written. In a
+///   cluster, chunks that stay uncommitted for too long are collected as garbage, so the catalog
+///   uses this time to reject a commit whose chunks may be gone. It is absent outside a cluster,
+///   where garbage collection never removes the chunks of an active writer
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Manifest(
     List<Extent> extents, Optional<Shortfall> shortfall, OptionalLong leasedMillis) {

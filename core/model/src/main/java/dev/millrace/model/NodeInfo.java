@@ -5,7 +5,11 @@ import java.util.List;
 /// A node as `millrace nodes` shows it.
 ///
 /// @param roles `master`, `storage`, `worker`, `balancer`, `gateway`
-/// @param damagedChunks found by reading or scrubbing and not repaired
+/// @param state `up` for a standalone node. In a cluster, it is the result of `Member.state`, such
+///   as `open` (the normal state), `draining` or `lost`
+/// @param slots the number of tasks that the node can run at once
+/// @param damagedChunks the chunks that a read or a scrub found damaged, and that are not yet
+///   repaired
 public record NodeInfo(
     NodeId id,
     List<String> roles,

@@ -10,8 +10,10 @@ import java.util.regex.Pattern;
 /// in a job that processes each input separately (`--each`). Because it is stored in the file's
 /// metadata, it survives a copy or a rename. See decision 51.
 ///
-/// @param input the index of the main input among the inputs of the job that computed the file
-/// @param files how many files that input produced
+/// @param input the index of that input among the inputs of the job that computed the file. If the
+///   input has companion files, such as an index, this refers to the main file
+/// @param files how many files that input produced, so that a reader can tell whether all of them
+///   still exist
 public record OutputSourceMetadata(int input, int files) {
   private static final String NAME = "millrace-each";
   private static final Pattern VALUE = Pattern.compile("input=(\\d{1,9}),files=(\\d{1,9})");

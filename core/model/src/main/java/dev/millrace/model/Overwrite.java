@@ -31,7 +31,7 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
     ALWAYS,
     /// Files that haven't changed.
     UNCHANGED,
-    /// Files that a job produced and that haven't changed. Rules use this mode.
+    /// Files that a job produced and that haven't changed. Automation rules use this mode.
     GENERATED,
     /// No file.
     NEVER;
@@ -73,6 +73,8 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
   /// the job itself could have replaced, but nothing that was saved since.
   public static Overwrite forRerun(JobInfo job) {
     Overwrite earlier = job.spec().options().overwrite().orElse(ALWAYS);
+    // Keep the job's cutoff. If it has none, use 0, so that every existing file counts as changed.
+    // A rerun of a rerun keeps referring to the first job.
     return new Overwrite(
             earlier.enforced() ? earlier.mode : Mode.UNCHANGED,
             earlier.cutoff,
@@ -95,6 +97,7 @@ public record Overwrite(Mode mode, Optional<Long> cutoff, Optional<JobId> rerunO
           case GENERATED -> changed || producer.isEmpty();
           case NEVER -> true;
         };
+    // A rerun may replace a file that the original job, or another rerun of that job, produced.
     boolean earlierRun =
         rerunOf.isPresent()
             && (rerunOf.equals(producer)

@@ -10,6 +10,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /// A stream that computes the S3 ETag of the bytes read through it. Not thread-safe.
+///
+/// The ETag of an ordinary upload is the MD5 of its content. For a multipart upload, it is the MD5
+/// of the parts' concatenated MD5 digests, followed by `-` and the number of parts.
 public final class PartsDigest extends BlockInput {
   private static final Pattern ETAG = Pattern.compile("\\p{XDigit}{32}-[1-9][0-9]{0,4}");
 
@@ -36,6 +39,7 @@ public final class PartsDigest extends BlockInput {
 
   @Override
   public int read(byte[] target, int offset, int length) throws IOException {
+    // Stop each read at the end of the current part, so that every part gets its own digest.
     long leftBytes =
         partIndex < partBytes.size() ? partBytes.get(partIndex) - inPartBytes : Long.MAX_VALUE;
     int count = source.read(target, offset, (int) Math.min(length, leftBytes));

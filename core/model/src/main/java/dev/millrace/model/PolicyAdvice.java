@@ -16,6 +16,8 @@ public final class PolicyAdvice {
   /// Describes a policy, such as `takes 1.5 times the size of a file, and survives the loss of 2
   /// machines`.
   public static String describe(StoragePolicy policy) {
+    // `members` is the number of copies or shards that are stored, and `needed` is how many of them
+    // a read requires: 3 and 1 for three copies, or 6 and 4 for `erasure(4,2)`.
     int losses = policy.members() - policy.needed();
     if (losses == 0) {
       return "takes the size of a file, and does not survive the loss of its machine";
@@ -41,6 +43,8 @@ public final class PolicyAdvice {
     if (machines < MACHINES_FOR_TWO_PARITIES) {
       return machines == 3 ? new StoragePolicy.Erasure(2, 1) : StoragePolicy.AUTO;
     }
+    // Two machines hold parity. Up to six machines, all the others hold data shards. Beyond that,
+    // one more is kept spare, and there are at most 8 data shards.
     return new StoragePolicy.Erasure(Math.clamp(machines - 3, Math.min(machines - 2, 4), 8), 2);
   }
 

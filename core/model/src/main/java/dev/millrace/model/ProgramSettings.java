@@ -30,12 +30,14 @@ import java.util.stream.Stream;
 /// @param headerPrefix the prefix that marks header lines in the command's input and output, or
 ///   empty
 /// @param keepBraces whether `{}` in the command is left unchanged
-/// @param companions the companion files that accompany each input
+/// @param companions which extra files accompany each input, such as the index `a.bam.bai` for
+///   `a.bam`
 /// @param environmentArchive the stored conda environment or venv in which the command runs. It is
 ///   pinned to a version once the job is accepted
-/// @param rows whether each input represents one of the [ParameterRows]
-/// @param byKey whether the reduce command runs many times, each time over the sorted lines of a
-///   subset of the keys
+/// @param rows whether the command runs once for each row of a parameter table, so that each input
+///   stands for a row (see [ParameterRows])
+/// @param byKey whether the command's output lines are grouped by key, as in MapReduce. The reduce
+///   command then runs many times, each time over the sorted lines of a subset of the keys
 /// @param keySeparator the ASCII character that ends a line's key, or empty for the default, a tab.
 ///   The two characters `\t` are accepted for a tab
 /// @param outputExtension replaces the input's extension in the name of each output, or empty to

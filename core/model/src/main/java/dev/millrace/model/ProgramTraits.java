@@ -16,9 +16,13 @@ public record ProgramTraits(
     Sha256 digest, Split split, ResultKind resultKind, int mostInputs, List<String> notLimited) {
   /// How the job's result is assembled from the results of its pieces.
   public enum ResultKind {
+    /// The pieces' outputs are joined in order.
     CONCATENATED,
+    /// One additional task computes the result from small values that the pieces returned.
     AGGREGATED,
+    /// Each task writes files, which are published together.
     FILES,
+    /// Further stages of tasks compute the result from the pieces' outputs.
     STAGES
   }
 

@@ -3,15 +3,19 @@ package dev.millrace.model;
 import dev.millrace.base.SandboxLevel;
 import java.util.Optional;
 
-/// The store-wide setting that decides who may use which sandbox level. Pure. See decision 213.
+/// The store-wide setting that decides who may use which sandbox level. From weakest to strongest,
+/// the levels are `NONE`, `RESTRICTED` (no Linux namespaces), `WATCHED` and `FULL`. Pure. See
+/// decision 213.
 ///
 /// @param minimum no command or query runs below this level
-/// @param restrictedCommands whether ordinary accounts and rules may run commands at the restricted
-///   level
+/// @param restrictedCommands whether ordinary accounts and automation rules may run commands at the
+///   restricted level. Queries don't need this, and neither do *trusted* jobs, which the node's
+///   owner or an administrator submitted directly
 public record SandboxPolicy(SandboxLevel minimum, boolean restrictedCommands) {
   /// The policy of a store that was created by an earlier release, and so has no policy recorded.
   public static final SandboxPolicy FULL_ONLY = new SandboxPolicy(SandboxLevel.FULL, false);
 
+  /// The policy that a store gets when it is created.
   public static final SandboxPolicy NEW_STORE = new SandboxPolicy(SandboxLevel.NONE, false);
 
   /// Explains why a job may not run in this sandbox and what to do, or returns nothing if it may.

@@ -34,6 +34,8 @@ public record Shard(VolumeId volume, StoragePolicy.Erasure policy, int index) {
     int parity = (int) (number >>> PARITY_SHIFT);
     int data = (int) (number >>> DATA_SHIFT & 0xf) + 1;
     int index = (int) (number >>> INDEX_SHIFT & 0xff);
+    // An ordinary volume's number has no parity bits. A number whose fields are out of range isn't
+    // a shard's either.
     return parity == 0
             || parity > StoragePolicy.Erasure.MOST_PARITY
             || index >= data + parity

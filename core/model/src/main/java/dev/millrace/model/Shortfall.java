@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /// Records that data was written with fewer copies than its storage policy requires.
 ///
 /// @param reason an explanation such as `node 8c11 is lost`
-/// @param shards whether the numbers count the shards of a stripe rather than whole copies
+/// @param shards whether `copies` and `target` count erasure-coded shards rather than whole copies
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record Shortfall(int copies, int target, String reason, boolean shards) {
 

@@ -45,8 +45,8 @@ public record Step(
     List<Bind> binds,
     List<String> temporaryDirectories,
     int leaseSeconds) {
-  /// The memory limit of a step that doesn't ask for a particular amount. The server replaces it
-  /// with the share of a worker's memory that corresponds to the step's cores.
+  /// A placeholder for the memory limit of a step that doesn't ask for a particular amount. The
+  /// server replaces it with the share of a worker's memory that corresponds to the step's cores.
   public static final long ANY_MEMORY = 1L << 50;
 
   /// The limits of a step that doesn't specify any.
@@ -74,6 +74,8 @@ public record Step(
       if (!key.isEmpty()) {
         var _ = new ObjectKey(key);
       }
+      // The only system bucket that a step may bind is `.inputs`, which holds uploaded local files,
+      // and only for reading.
       if (bucket.system() && (writable || !bucket.equals(BucketName.INPUTS))) {
         throw invalid(
             "bind '" + Text.printable(path) + "'",

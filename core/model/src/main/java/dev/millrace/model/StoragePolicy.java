@@ -99,6 +99,7 @@ public sealed interface StoragePolicy {
 
     @Override
     public int minimum(int domains) {
+      // A write may lack one of two or three copies, or two of four or more.
       return Math.max(1, copies <= 3 ? copies - 1 : copies - 2);
     }
 

@@ -15,7 +15,7 @@ import java.util.Optional;
 /// @param sizeBytes the plaintext length
 /// @param etag the hexadecimal MD5 of the plaintext, or an opaque tag for a job's output
 /// @param content where the encrypted bytes are stored
-/// @param key the wrapped data key
+/// @param key the data key that encrypts the content, itself wrapped (encrypted) with a master key
 /// @param metadata user metadata, with lower-case names; at most 2 KiB in total
 /// @param producer the job that created the version, if any
 /// @param file the attributes of the original file

@@ -2,7 +2,8 @@ package dev.millrace.model;
 
 import java.util.Optional;
 
-/// A version that has content, as opposed to a delete marker.
+/// A committed version that has content, as opposed to a delete marker. `stored` holds the content
+/// and its attributes, and [ObjectVersion] describes the other components.
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
 public record StoredVersion(
     BucketName bucket,
@@ -19,7 +20,8 @@ public record StoredVersion(
     return new StoredVersion(bucket, key, id, sequence, createdMillis, other, nullVersion, origin);
   }
 
-  /// Returns a copy with details that a caller has changed.
+  /// Returns a copy whose tags, lock or ACL a caller has changed. An imported version is also
+  /// marked as changed since its import.
   public StoredVersion amended(ObjectDetails details) {
     return new StoredVersion(
         bucket,

@@ -26,6 +26,7 @@ public record Stripe(StoragePolicy.Erasure policy, int chunkBytes) {
   /// first data shard.
   public int shardBytes(int index) {
     int full = shardFrames() * Limits.FRAME_BYTES;
+    // A data shard gets what the earlier shards have left of the chunk, up to a full shard.
     return Math.clamp(chunkBytes - (index < policy.data() ? (long) index * full : 0), 0, full);
   }
 }

@@ -1,12 +1,13 @@
 package dev.millrace.model;
 
 /// Describes a version, or one piece of a version, that is about to be written. Each chunk's header
-/// stores this description for `catalog rebuild`.
+/// stores this description, so that `catalog rebuild` can recover the version from its chunks.
 ///
 /// @param dataKey the key that encrypts the content. All pieces of a version use the same key
 /// @param piece the index of this piece in the version, starting at 0. An ordinary file has one
 ///   piece
-/// @param allowInline whether content of up to 4 KiB may be returned as `Content.Inline`
+/// @param allowInline whether content of up to 4 KiB may be kept in the catalog (`Content.Inline`)
+///   instead of in a chunk
 /// @param md5 whether to compute the MD5 of the plaintext
 /// @param requireFull whether to fail rather than store fewer copies than the policy requires
 public record VersionWriteSpec(

@@ -42,7 +42,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /// A change to the catalog, which is executed atomically. The command carries all ids and random
-/// values that it needs, and the leader adds the time. See decision 3.
+/// values that it needs, and the leader adds the time. See decision 3. A *general record* is a
+/// key-value entry ([StoredRecord]), and *garbage* is chunks that are waiting to be freed.
 ///
 /// @param <R> the type of its result
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors stay for good
@@ -98,9 +99,9 @@ public sealed interface CatalogCommand<R>
   /// epoch or a later one.
   record SetLease(Lease lease) implements CatalogCommand<Done> {}
 
-  /// Wraps a command from the primary balancer, so that a balancer that has been replaced can't
-  /// execute it. Fails with STALE_EPOCH unless the lease [Lease#BALANCER] has this epoch, and the
-  /// catalog counts these rejections. It can't be nested inside another command.
+  /// Wraps a command from the primary balancer (job scheduler), so that a balancer that has been
+  /// replaced can't execute it. Fails with STALE_EPOCH unless the lease [Lease#BALANCER] has this
+  /// epoch, and the catalog counts these rejections. It can't be nested inside another command.
   record Fenced<R>(long epoch, CatalogCommand<R> command) implements CatalogCommand<R> {
     public Fenced {
       Check.that(epoch > 0 && !(command instanceof Fenced), "fence of epoch %d", epoch);
@@ -155,7 +156,7 @@ public sealed interface CatalogCommand<R>
   }
 
   /// Changes a bucket's storage policy. In a cluster, existing versions are brought in line with it
-  /// in the background. Fails with NO_SUCH_BUCKET.
+  /// in the background. For `fullWrites`, see [Bucket#fullWrites]. Fails with NO_SUCH_BUCKET.
   record SetBucketPolicy(BucketName name, StoragePolicy policy, boolean fullWrites)
       implements CatalogCommand<Bucket> {}
 
@@ -185,7 +186,8 @@ public sealed interface CatalogCommand<R>
   /// NO_SUCH_KEY or NO_SUCH_VERSION (also if the source is a delete marker).
   ///
   /// @param file the new version's file attributes, or absent to copy the source's
-  /// @param shortfall the chunks' shortfall under the policy of `bucket`; replaces the source's
+  /// @param shortfall present if the chunks have fewer copies than the policy of `bucket` requires.
+  ///   It replaces the source's shortfall
   record CopyVersion(
       ObjectRef source,
       BucketName bucket,
@@ -301,8 +303,8 @@ public sealed interface CatalogCommand<R>
 
   /// Accepts a job, and holds references to the chunks of its inputs until it ends, so that they
   /// stay readable. Fails with NO_SUCH_BUCKET or NO_SUCH_VERSION if an input or the output bucket
-  /// doesn't exist. If the result that the job wants to reuse no longer exists, the job is still
-  /// accepted, and its provenance shows that nothing was reused.
+  /// doesn't exist. If the earlier result in `takeOver` no longer exists, the job is still
+  /// accepted, and its provenance shows that nothing was reused. `sessionKey` encrypts its output.
   record AcceptJob(
       JobId id,
       JobSpec spec,
@@ -396,7 +398,8 @@ public sealed interface CatalogCommand<R>
   /// recorded under that key for [ReuseResult].
   ///
   /// @param nodes the nodes that computed the result
-  /// @param parts the parts that later jobs can reuse, kept for the newest [#KEPT_KIN] similar jobs
+  /// @param parts the parts of the result that later jobs can reuse. They are kept only for the
+  ///   newest [#KEPT_KIN] jobs with the same program and arguments
   /// @param notes stored as [Provenance#notes]
   record PublishJob(
       JobId id,
@@ -581,7 +584,7 @@ public sealed interface CatalogCommand<R>
       BucketName bucket, ObjectKey key, VersionId id, long createdMillis, Stored stored)
       implements CatalogCommand<StoredVersion> {}
 
-  /// Changes nothing. It only adds an entry to the log.
+  /// A no-op. It only adds an entry to the log, or fills a place where a command is required.
   record Touch(Optional<String> reason) implements CatalogCommand<Done> {}
 
   /// Changes nothing, but fails with UNSUPPORTED unless the cluster's data format is at least

@@ -222,8 +222,8 @@ public sealed interface CatalogQuery<R> {
     }
   }
 
-  /// Lists all leases by name. There is about one per machine, plus one that stores the ages of
-  /// orphaned chunks.
+  /// Lists all leases by name. There is about one per machine. One further row is not a real lease:
+  /// `OrphanAges` uses it to store how long chunks have been unreferenced.
   record ListLeases() implements CatalogQuery<List<Lease>> {}
 
   /// Counts the commands that were rejected because they came from a balancer that has been

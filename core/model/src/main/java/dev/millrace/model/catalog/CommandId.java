@@ -7,7 +7,7 @@ import dev.millrace.base.Id128;
 ///
 /// @param session the sending process's session. The upper half is the number of sessions that the
 ///   catalog had opened when this one started ([CatalogQuery.CountSessions]), and the lower half is
-///   random
+///   random. The upper half lets the catalog tell a new session from an old one that it has dropped
 /// @param number the command's sequence number in its session, starting at 1
 /// @param unanswered the lowest number that the process may still resend. The catalog can forget
 ///   the outcomes of earlier commands

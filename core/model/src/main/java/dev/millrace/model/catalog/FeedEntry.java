@@ -79,6 +79,9 @@ public record FeedEntry(
     }
   }
 
+  /// Creates the entry for a change to one version or delete marker.
+  ///
+  /// @param added true if `version` was added, and false if it was permanently removed
   public static FeedEntry of(
       long position,
       long timeMillis,

@@ -14,6 +14,11 @@ import java.util.stream.Stream;
 /// To send the origin to the catalog, `attachTo` adds two record changes to the command. The first
 /// writes the origin as a key-value record, and the second deletes that record again. The catalog
 /// reads the origin from the command, and nothing is left stored.
+///
+/// @param principal the account that makes the change, or empty if unknown
+/// @param address the client's network address
+/// @param creation the type to report for a new version, such as `COPIED` or `POSTED`. If it is
+///   absent, the version is reported as an ordinary or a multipart upload
 public record FeedOrigin(String principal, String address, Optional<FeedEntry.Type> creation) {
   public static final FeedOrigin NONE = new FeedOrigin("", "", Optional.empty());
 
@@ -42,7 +47,8 @@ public record FeedOrigin(String principal, String address, Optional<FeedEntry.Ty
     ScopedValue.where(CURRENT, this).run(change);
   }
 
-  /// Returns the command with this origin attached.
+  /// Returns the command with this origin attached. The two kinds of command that can't be wrapped
+  /// in `WithRecords` are returned unchanged.
   public <R> CatalogCommand<R> attachTo(CatalogCommand<R> command) {
     String text = String.join("\n", creation.map(Enum::name).orElse(""), address, principal);
     List<RecordChange> changes =
@@ -77,6 +83,8 @@ public record FeedOrigin(String principal, String address, Optional<FeedEntry.Ty
     };
   }
 
+  /// Parses the three lines that `attachTo` wrote. If they have no creation type, the result keeps
+  /// the type of this origin, which was inferred from the command.
   private FeedOrigin withAttached(Bytes value) {
     String[] lines = new String(value.toArray(), UTF_8).split("\n", 3);
     return new FeedOrigin(

@@ -88,6 +88,8 @@ public record MoveRecord(
   public static ObjectRef present(
       Function<CatalogQuery.ListRecords, Page<StoredRecord>> catalog, ObjectRef ref) {
     KeyScope name = KeyScope.of(ref.bucket(), ref.key());
+    // Each round follows the earliest move that took this version away from `name` after the last
+    // move that was followed. A reference without a version is returned unchanged.
     for (long sequence = 0; ref.version().isPresent(); ) {
       KeyScope from = name;
       long after = sequence;

@@ -7,6 +7,9 @@ import java.util.Optional;
 /// S3 preconditions on the version that a command replaces or deletes. ETags are unquoted, and
 /// [#ANY] matches any ETag.
 ///
+/// @param match the ETag that the version must have (`If-Match`)
+/// @param noneMatch an ETag that the version must not have (`If-None-Match`)
+/// @param sizeBytes the size that the version must have
 /// @param modifiedSeconds the required commit time, in whole seconds since 1970
 public record ObjectCondition(
     Optional<String> match,

@@ -43,7 +43,8 @@ import java.util.stream.Collectors;
 /// | producer 16 | mark 4 | chunk 16 |
 /// ```
 ///
-/// The last three parts are optional, and `Source` explains them. The `fields` byte says which are
+/// The last three parts are optional: the job that produced the source, the index of the input from
+/// which that job computed it (the *mark*), and its first chunk. The `fields` byte says which are
 /// present. It is 0 for no producer, 1 for a producer alone, and 2 for a producer and a mark. If
 /// there is a chunk, 4 is added. Marks and chunks are written only from data format 11 on.
 public final class SourceRecords {
@@ -149,6 +150,7 @@ public final class SourceRecords {
   /// Returns the parameter table's name and version if this record was created by [#ofTable], and
   /// otherwise empty.
   public static Optional<ObjectRef> table(StoredRecord record) {
+    // Such a record's key is JOB/table/BUCKET/KEY.
     String[] parts = record.key().split("/", 4);
     return record.key().startsWith(parts[0] + TABLE_KEY_INFIX)
         ? Optional.of(
@@ -195,6 +197,7 @@ public final class SourceRecords {
         : records(OF_COPY, id, List.of(copy.beforeFormat11()), beforeFormat11(sources));
   }
 
+  /// Splits `sources` into numbered records, each of which starts with the entries in `head`.
   private static List<RecordChange> records(
       String kind, Id128 owner, List<Source> head, List<Source> sources) {
     List<RecordChange> changes = new ArrayList<>();
@@ -242,6 +245,7 @@ public final class SourceRecords {
         var version = new VersionId(id(in));
         var content = new ContentTag(in.readLong(), in.readUTF());
         long takenBytes = in.readLong();
+        // `fields % HAS_CHUNK` is 0 for no producer, 1 for a producer, and 2 if a mark follows it.
         int fields = in.readUnsignedByte();
         sources.add(
             new Source(

@@ -23,7 +23,8 @@ public record Equipment(
   /// Balancers of release 0.5 know no other level.
   public static final String COMPLETE = "complete";
 
-  /// The only sandbox property that isn't required for running commands.
+  /// The key in `sandbox` that says whether the sandbox can limit CPU use. This is the only sandbox
+  /// property that isn't required for running commands.
   public static final String PROCESSOR_LIMIT = "processor limit";
 
   /// The key in `sandbox` that says whether the node can run stored software environments without

@@ -70,6 +70,7 @@ public record ImageSettings(
       if (!image) {
         return Optional.empty();
       }
+      // A tar header starts with the entry's name, and stores the entry's size in octal.
       long size = Long.parseLong(header, TAR_SIZE_OFFSET, TAR_SIZE_OFFSET + TAR_SIZE_DIGITS, 8);
       byte[] encoded = tar.readNBytes(Math.clamp(size, 0, MAX_BYTES));
       if (encoded.length != size) {

@@ -31,7 +31,8 @@ public record Quota(
       Pattern.compile(
           "quota of [^:]+: [^:]+, so (?:(?:there is no space for another )?([\\d.]+ \\w+)(?: more don't fit)?|(\\d+) more can't be(?: added)?): ");
 
-  /// Returns the space that a change needed, if this failure is a quota error from [#require].
+  /// Returns the space that a change needed, if this failure is a quota error from [#require]. It
+  /// uses the error's structured details if they are present, and otherwise parses the message.
   public static Optional<StorageUse> neededSpace(ErrorMessage failure) {
     if (failure.info().filter(info -> !info.is(ErrorCode.QUOTA_EXCEEDED)).isPresent()) {
       return Optional.empty();
