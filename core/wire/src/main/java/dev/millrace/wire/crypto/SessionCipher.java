@@ -60,13 +60,13 @@ public final class SessionCipher {
     }
   }
 
-  private Cipher cipher(int mode, JobId job, byte[] nonceFirst) throws GeneralSecurityException {
+  private Cipher cipher(int mode, JobId job, byte[] startsWithNonce) throws GeneralSecurityException {
     Cipher cipher = Primitives.gcm();
     cipher.init(
         mode,
         Primitives.derive(
             sessionKey, "millrace job keys v1", job.value().high(), job.value().low()),
-        new GCMParameterSpec(Primitives.TAG_BITS, nonceFirst, 0, Primitives.NONCE_BYTES));
+        new GCMParameterSpec(Primitives.TAG_BITS, startsWithNonce, 0, Primitives.NONCE_BYTES));
     return cipher;
   }
 }
