@@ -124,8 +124,9 @@ public final class CommandLine {
     }
   }
 
-  // In 'run' only options before the program's name count, because those after it belong to the
-  // program.
+  // Whether `--help` or `-h` appears before any `--`. For `run` without `--exec`, only the first
+  // word counts, because options after the program's name belong to the program: `run --help` asks
+  // about `run`, but `run grep -h` passes `-h` to grep.
   private static boolean asksForHelp(String name, List<String> words) {
     int end = words.indexOf("--");
     List<String> beforeSeparator = end < 0 ? words : words.subList(0, end);
@@ -170,6 +171,8 @@ public final class CommandLine {
   private static int reportFailure(
       MillraceException failure, Terminal terminal, StandardOutput out) {
     out.flushQuietly(); // The output so far comes before the message.
+    // If writing to standard output failed, report that instead. If its reader has just closed the
+    // pipe, as `head` does, exit without a message.
     MillraceException reported = out.failure().orElse(failure);
     if (BrokenPipe.isCauseOf(reported)) {
       return ExitStatus.READER_GONE;

@@ -15,8 +15,9 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Encrypts and decrypts the frames of one chunk. Any frame can be decrypted on its own. Not
-/// thread-safe. Creating a cipher takes a few microseconds, and a 128 KiB frame takes about 16.
+/// Encrypts and decrypts one chunk of a file. A chunk is divided into *frames* of 128 KiB, and any
+/// frame can be decrypted on its own. Not thread-safe. Creating a cipher takes a few microseconds,
+/// and processing a frame takes about 16 microseconds.
 ///
 /// The construction is STREAM (Hoang, Reyhanitabar, Rogaway, Vizár: *Online
 /// Authenticated-Encryption and its Nonce-Reuse Misuse-Resistance*, 2015) over AES-256-GCM:

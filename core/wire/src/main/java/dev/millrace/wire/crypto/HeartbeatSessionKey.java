@@ -7,8 +7,9 @@ import java.nio.charset.StandardCharsets;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Derives the session key that a node and a master use to authenticate their heartbeats and
-/// echoes.
+/// Derives the session key that authenticates a node's heartbeats to a master, and the master's
+/// replies. During the handshake, the master supplies a secret and the node supplies a salt, from
+/// which both sides derive the same key.
 public final class HeartbeatSessionKey {
   private static final byte[] PURPOSE = "millrace session v1".getBytes(StandardCharsets.US_ASCII);
 

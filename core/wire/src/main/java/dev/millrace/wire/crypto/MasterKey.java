@@ -16,7 +16,9 @@ import javax.crypto.SecretKey;
 /// recovery  HKDF-SHA256(key, info: "millrace recovery v1" ‖ chunk id), one for each chunk
 /// ```
 ///
-/// Workers use a [RecoveryKey] instead of the per-chunk recovery key.
+/// The wrapping key encrypts the data keys of files. A recovery key encrypts a chunk's recovery
+/// header. Workers have no master keys, so for those headers they get a [RecoveryKey], which is
+/// limited to one job.
 final class MasterKey {
   static final int CHECK_BYTES = 8;
 

@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 /// with any key in the ring. The ring is stored outside the catalog, in a file with mode 0600 or in
 /// an environment variable. Thread-safe.
 ///
+/// A *data key* encrypts the content of one file version, and to *wrap* it is to encrypt it with a
+/// master key. In a cluster, the master key is rotated in three steps: [#prepareKey] generates the
+/// next key, [#export] and [#adopt] copy it to the other nodes, and [#usePrepared] makes it the
+/// current key.
+///
 /// A wrapped key is 49 bytes long. AES-KW (RFC 3394) needs no nonce, so a master key can wrap any
 /// number of keys:
 ///

@@ -70,7 +70,8 @@ public final class RecoveryCodec {
         head, master.recovery(chunk.volumeNumber(), chunk.local()), chunk, recovery, keys.random());
   }
 
-  /// Encrypts a header in format 2, which requires [dev.millrace.wire.FeatureFormat#JOBS].
+  /// Encrypts a header on a worker, in format 2. The cluster must have activated the data format
+  /// [dev.millrace.wire.FeatureFormat#JOBS].
   public static Bytes encrypt(
       RecoveryKey key, ChunkId chunk, RecoveryHeader recovery, SecureRandom random) {
     Id128 version = key.version().value();
@@ -121,9 +122,11 @@ public final class RecoveryCodec {
       return decrypt(master.recovery(chunk.volumeNumber(), chunk.local()), chunk, in, HEAD_BYTES);
     }
     head.position(HEAD_BYTES);
+    // Format 2: the header includes the id of the job result for which the worker's key was issued.
     VersionId result = new VersionId(new Id128(head.getLong(), head.getLong()));
     RecoveryHeader recovery =
         decrypt(master.recovery(result).forChunk(chunk), chunk, in, WORKER_HEAD_BYTES);
+    // Reject a header that claims to belong to a file outside that job, or to a catalog backup.
     if (!JobVersions.isDerived(result, recovery.version())
         || recovery.bucket().equals(BucketName.CATALOG)) {
       throw damaged(chunk, null);

@@ -11,8 +11,9 @@ import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 
-/// Encrypts consecutive values in a file so that each can be decrypted on its own. A value is split
-/// into segments, and each segment is followed by its tag. Not thread-safe.
+/// Encrypts the files of a backup. Such a file is a sequence of *values* (byte strings), each of
+/// which can be decrypted on its own. A value is split into segments of 64 KiB, and each segment is
+/// followed by its authentication tag. Not thread-safe.
 ///
 /// ```
 /// key    HKDF-SHA256(ikm: data key, salt: none, info: purpose ‖ file id), 32 bytes
@@ -40,7 +41,9 @@ public final class SegmentCipher {
     return plainBytes + Math.ceilDiv(plainBytes, SEGMENT_BYTES) * EncryptedChunk.TAG_BYTES;
   }
 
-  /// Encrypts a value of at least one byte into `file` at `offset`.
+  /// Encrypts the `length` bytes (at least one) that start at `plain[from]` as one value.
+  ///
+  /// @param file the contents of the encrypted file, into which the value is written at `offset`
   public void encrypt(byte[] plain, int from, int length, byte[] file, int offset) {
     Check.that(length > 0, "an empty value");
     try {

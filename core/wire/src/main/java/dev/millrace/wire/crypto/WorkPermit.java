@@ -44,9 +44,10 @@ public record WorkPermit(BucketName bucket, VersionId version, int masterKey, By
     return MessageDigest.isEqual(real.proof.toArray(), proof.toArray());
   }
 
-  /// Whether the permit's master key is at least as new as the one that wraps this data key. This
-  /// stops someone who has stolen an old master key from forging permits for jobs that started
-  /// after a rotation.
+  /// Whether the permit's master key is at least as new as the one that wraps `dataKey`. A job's
+  /// data key is wrapped with the master key that is current when the job starts. This check
+  /// therefore stops someone who has stolen an old master key from forging permits for jobs that
+  /// started after a rotation.
   public boolean isAsNewAs(WrappedKey dataKey) {
     return masterKey >= dataKey.masterKeyNumber();
   }

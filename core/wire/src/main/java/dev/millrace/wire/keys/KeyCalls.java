@@ -45,7 +45,8 @@ public final class KeyCalls {
 
   /// Requests the keys for a task, encrypted for the node that will run it.
   ///
-  /// @param epoch the balancer's epoch
+  /// @param epoch the epoch of the caller's lease as the primary balancer. The leader checks it, so
+  ///   that a balancer that has been replaced gets no keys
   /// @param host the node that runs the task
   public record TaskKeysRequest(long epoch, JobId job, NodeId host, List<CarriedInput> inputs) {}
 
@@ -79,6 +80,7 @@ public final class KeyCalls {
   private static final Codec<Source> SOURCE =
       Codec.of(KeyMessages.Source.parser(), KeyCallCodec::write, KeyCallCodec::read);
 
+  /// Returns a random data key for a new job's output, encrypted with the master key.
   public static final Procedure<Done, WrappedKey> NEW_KEY =
       new Procedure<>(
           Service.BALANCERS,
@@ -94,6 +96,8 @@ public final class KeyCalls {
           Codec.of(KeyMessages.SealRequest.parser(), KeyCallCodec::write, KeyCallCodec::read),
           Codec.BYTES);
 
+  /// Checks that the chunks in a task's claimed output were written for that task, and have the
+  /// claimed lengths. Fails with ACCESS_DENIED otherwise.
   public static final Procedure<OutputClaim, Done> VERIFY =
       new Procedure<>(
           Service.BALANCERS,

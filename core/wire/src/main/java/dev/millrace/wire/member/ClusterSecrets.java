@@ -49,6 +49,8 @@ public record ClusterSecrets(
 
   private MemberProto.Sealed encrypt(MasterKeys keys) {
     byte[] plain = PLAIN.write(this);
+    // Encrypt the secrets like a small file: as a chunk of one frame, under a new data key. The
+    // fixed chunk id is safe, because that key encrypts nothing else.
     WrappedKey key = keys.newDataKey();
     byte[] frame = new byte[EncryptedChunk.ENCRYPTED_FRAME_BYTES];
     int length =

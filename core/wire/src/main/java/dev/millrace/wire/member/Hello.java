@@ -86,6 +86,8 @@ public record Hello(
   public record Rejoin(NodeStart start, long lineage) implements Claim {}
 
   /// A joining node's HELLO, which a master forwards to the leader after checking the node's key.
+  ///
+  /// @param curveKey the node's public key for CURVE (ZeroMQ's encryption)
   public record Introduction(NodeId node, Bytes curveKey, Hello hello) {}
 
   /// The master's response to a HELLO.

@@ -28,7 +28,9 @@ public record JoinToken(
       MemberCodec.withChecksum(
           Codec.of(MemberProto.JoinToken.parser(), JoinToken::message, JoinToken::read));
 
-  /// The control port of a master.
+  /// The address of a master's control port.
+  ///
+  /// @param curveKey the master's public key for CURVE (ZeroMQ's encryption)
   public record MasterAddress(NodeId node, Bytes curveKey, Endpoint address) {}
 
   public JoinToken {

@@ -6,11 +6,13 @@ import dev.millrace.wire.catalog.ValueCodec;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.MemberProto;
 
-/// Identifies one start of a node. The node saves it to disk before presenting it to a master, and
-/// keeps presenting the same one until the cluster grants it. If two copies of a node's data
-/// directory present the same generation, their nonces tell them apart.
+/// Identifies one start of a node's process. Each start must be accepted (*granted*) by the
+/// cluster. The node saves this record to disk before presenting it to a master, and keeps
+/// presenting the same one until it is granted.
 ///
 /// @param generation the sequence number of this start
+/// @param nonce a random value. If a node's data directory is copied and both copies present the
+///   same generation, their nonces tell them apart
 /// @param granted whether the node knows that the cluster has granted this start
 public record NodeStart(int generation, Bytes nonce, boolean granted) {
   public static final int NONCE_BYTES = 32;

@@ -20,8 +20,9 @@ import java.util.Optional;
 ///   registry. It increases whenever the catalog is restored or recovered
 /// @param secrets the encrypted [ClusterSecrets]
 /// @param removedKeys the CURVE (ZeroMQ) public keys of the most recently removed nodes, oldest
-///   first
+///   first. A node that presents one of them is refused
 /// @param masterKey the fingerprint of the current master key
+/// @param clients the credentials of external programs that connect to gateways over ZeroMQ
 public record Registry(
     long lineage,
     Bytes secrets,

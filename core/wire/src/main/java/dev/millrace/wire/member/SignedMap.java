@@ -22,12 +22,13 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A signed cluster map, or part of one, which any member can forward but none can alter. See
-/// decision 27.
+/// A signed cluster map (the leader's list of members), or part of one, which any member can
+/// forward but none can alter. See decision 27.
 ///
-/// The leader signs the head, which lists the digest of each member's entry. To update its map, a
-/// node sends the digests that it already has, and receives the head and the missing entries. No
-/// node therefore needs to keep a history of changes.
+/// The map consists of one *entry* per member, and a *head* with the map's version and the digest
+/// of each entry. The leader signs only the head. To update its map, a node sends the digests that
+/// it already has, and receives the head and the missing entries. No node therefore needs to keep a
+/// history of changes.
 ///
 /// @param entries the encoded members
 public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
@@ -41,7 +42,8 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
   /// The largest size of the entries in one message. The head of the largest map takes 19 KiB more.
   private static final int PART_BYTES = 40 * 1024;
 
-  /// The maximum number of messages needed to transfer a map.
+  /// The maximum number of messages needed to transfer a map. Entries aren't split, so a message
+  /// may leave up to [#MAX_ENTRY_BYTES] of its space unused.
   public static final int MAX_PARTS = Math.ceilDiv(MAX_MAP_BYTES, PART_BYTES - MAX_ENTRY_BYTES);
 
   private static final int DIGEST_BYTES = 16;

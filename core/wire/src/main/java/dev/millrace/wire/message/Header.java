@@ -4,8 +4,10 @@ import dev.millrace.base.Check;
 import dev.millrace.model.JobId;
 import dev.millrace.model.VersionId;
 
-/// The struct in a message's first frame, excluding the sender. Every header starts with
-/// `generic_message`:
+/// The header of a control message, which is sent as the first of its ZeroMQ frames. Its layout is
+/// one of the C structs in `docs/design/protocol.md`, and each record here represents one of them.
+/// The records omit the sender's id (`node_uuid`), which is added when the message is encoded.
+/// Every header starts with the struct `generic_message`:
 ///
 /// ```
 ///  0        1                8                 16                24               32
@@ -56,7 +58,8 @@ public sealed interface Header {
   /// └────────────────┴────────────────┴───────┴────────────────┘
   /// ```
   ///
-  /// @param state 0 to 255
+  /// @param state one byte. An external worker sends 1 (idle), 2 (running), 3 (finished) or 4
+  ///   (failed). A cluster member always sends 0, and reports on its tasks in the body
   record WorkerStatus(JobId job, int state) implements Header {
     public WorkerStatus {
       Check.that(state >= 0 && state <= 0xff, "state %d", state);

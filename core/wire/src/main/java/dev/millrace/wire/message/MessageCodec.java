@@ -68,6 +68,8 @@ public final class MessageCodec {
     int number = Byte.toUnsignedInt(header.get());
     NodeId sender = new NodeId(id(header.position(Long.BYTES)));
     ByteBuffer callFrame = littleEndian(frames.get(1));
+    // Session and sequence, the last two fields, are read at absolute offsets. That leaves the
+    // buffer positioned at the protocol version, which is read below.
     Call call =
         new Call(
             callFrame.getLong(),

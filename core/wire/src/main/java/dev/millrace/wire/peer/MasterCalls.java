@@ -43,7 +43,8 @@ public final class MasterCalls {
   /// A range of consecutive log entries from one term.
   ///
   /// @param first the index of the first entry
-  /// @param author distinguishes two leaders that had the same term
+  /// @param author a random id of the leader process that wrote the entries. Raft normally has one
+  ///   leader per term, but there can be two if a master was rolled back and then voted again
   public record Run(long first, long last, long term, long author) {
     /// The author of entries without commands.
     public static final long NO_AUTHOR = 0;
@@ -70,7 +71,8 @@ public final class MasterCalls {
   public static final Procedure<Done, State> STATE =
       new Procedure<>(Service.MASTERS, "master-state", Codec.NOTHING, MASTER_STATE);
 
-  /// Returns the entries that the given voter knows to be committed, oldest first.
+  /// Returns the ranges of log entries that the given voter knows to be committed, oldest first.
+  /// The caller compares them with its own, to detect logs that contradict each other.
   public static final Procedure<VoterIdentity, List<Run>> COMMITTED =
       new Procedure<>(
           Service.MASTERS,
@@ -84,8 +86,9 @@ public final class MasterCalls {
   public static final Procedure<VoterIdentity, Long> READ_INDEX =
       new Procedure<>(Service.MASTERS, "read-index", VOTER, INDEX);
 
-  /// Like [#READ_INDEX], but also sends the caller's state. A caller that is in the leader's term
-  /// thereby confirms that term.
+  /// Like [#READ_INDEX], but also sends the caller's state. Before the leader responds, it needs a
+  /// quorum to confirm that it still leads. If the caller is in the leader's term, its state counts
+  /// as one of those confirmations.
   public static final Procedure<State, Long> READ_INDEX_IN_TERM =
       new Procedure<>(Service.MASTERS, "read-index-in-term", MASTER_STATE, INDEX);
 

@@ -70,9 +70,9 @@ public final class RestoreCalls {
                       message.getChunksList().stream().map(RestoreCalls::info).toList(),
                       message.getLast())));
 
-  /// Like [#HEADERS], but returns fewer headers. It returns those of the chunks with the
-  /// [dev.millrace.model.CatalogTag], which marks backup copies of the catalog. From every other
-  /// volume, it returns the header of just one chunk.
+  /// Like [#HEADERS], but only for the chunks with the [dev.millrace.model.CatalogTag], which marks
+  /// backup copies of the catalog. For a volume without such chunks, it returns the header of one
+  /// other chunk, so that the caller still learns of every volume.
   public static final Procedure<ChunkId, Page<ChunkInfo>> TAGGED_HEADERS =
       new Procedure<>(Service.BULK_ORDERS, "restore-tagged-headers", CHUNK_ID, HEADERS.response());
 

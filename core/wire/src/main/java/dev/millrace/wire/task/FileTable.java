@@ -20,14 +20,13 @@ import java.util.List;
 /// result.
 ///
 /// ```
-/// | format 1 | count n | file ... |
-///
-/// file: | length n | name, UTF-8 | version id 16 | size n | MD5 16 | extents n |
+/// table: | format (1) | file count (n) | file ... |
+/// file:  | name length (n) | name in UTF-8 | version id (16) | size (n) | MD5 (16) | extents (n) |
 /// ```
 ///
-/// A number after a field is its size in bytes. Fields marked `n` are varints: 7 bits per byte,
-/// lowest bits first, with the top bit set if another byte follows. Other numbers are big-endian.
-/// `extents` is the number of chunks that hold the file's contents.
+/// Sizes in bytes are in parentheses. Fields marked `n` are varints: 7 bits per byte, lowest bits
+/// first, with the top bit set if another byte follows. Other numbers are big-endian. `extents` is
+/// the number of chunks that hold the file's contents.
 public final class FileTable {
   private static final byte FORMAT = 1;
   private static final int ID_BYTES = 16;

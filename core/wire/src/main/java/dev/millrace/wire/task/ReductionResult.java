@@ -12,13 +12,20 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /// A job's result as written by its reduction, which is the final task that combines the outputs of
-/// all others. This record also encodes it as that task's result. Any chunks become the task
-/// result's output, and everything else becomes its state, with sizes in bytes and big-endian
-/// numbers:
+/// all others.
+///
+/// A task reports its result in two fields: `output`, a list of chunks, and `state`, a byte string.
+/// This record converts the job's result to and from those fields. A large result is stored in
+/// chunks, which become the output. A small one is *inline*: it has no chunks, and its encrypted
+/// bytes travel in the state. The state has one of these layouts, with sizes in bytes and
+/// big-endian numbers:
 ///
 /// ```
-/// | MD5 16 | only for inline content: size 4 | number of its id 8 | encrypted bytes |
+/// in chunks: | MD5 (16) |
+/// inline:    | MD5 (16) | size (4) | local number of the chunk id (8) | encrypted bytes |
 /// ```
+///
+/// The chunk id of inline content (`sealedAs`) is needed only to decrypt it.
 ///
 /// @param md5 in hexadecimal
 public record ReductionResult(long sizeBytes, String md5, Content content) {

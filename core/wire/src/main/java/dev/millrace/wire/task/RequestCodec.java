@@ -141,6 +141,7 @@ final class RequestCodec {
   private static JobProgram read(TaskProto.Job message) {
     Program program = ProgramCodec.read(message.getProgram());
     long inputs = message.getInputs();
+    // Only a query or a workflow step may have no inputs.
     Check.that(
         inputs >= (program.isQuery() || program.isStep() ? 0 : 1) && inputs <= Integer.MAX_VALUE,
         "a job of %s inputs",

@@ -40,12 +40,14 @@ import java.util.function.ToLongFunction;
 /// ```
 ///
 /// `semantics` is a version number that is increased whenever a program's results change. A label
-/// is the name under which an input appears in the result.
+/// is the name under which an input appears in the result. For the files under a prefix, it is the
+/// *head of the labels* followed by the file's key. A *shipped* file is one that was sent with the
+/// program.
 ///
-/// If a program has settings (`program.extended()`), they follow its arguments. The `listed` digest
-/// of each `--with` option comes next. Strings are preceded by their length, and numbers take eight
-/// bytes. The output location, priority and limits don't affect the digest. Labels do, because they
-/// appear in results.
+/// If a program uses a feature that release 0.1 lacks (`program.extended()`), its settings follow
+/// its arguments, and the `listed` digest of each `--with` option comes next. Strings are preceded
+/// by their length, and numbers take eight bytes. The output location, priority and limits don't
+/// affect the digest. Labels do, because they appear in results.
 public final class ResultKey {
   private static final int EXACT = 1;
   private static final int PREFIX = 2;
@@ -228,6 +230,8 @@ public final class ResultKey {
           digest(listed(files.versions()));
         }
       }
+      // The `cut` says how the input is split among tasks. Its remaining fields are included only
+      // if it uses a way of splitting that release 0.1 lacks.
       if (program instanceof Program.Executable command && command.cut().extended()) {
         text(command.cut().recordStart());
         number(command.cut().recordLines());

@@ -28,10 +28,13 @@ public final class WorkerCalls {
   public static final Procedure<Bytes, Bytes> EXCHANGE =
       new Procedure<>(Service.TASKS, "exchange", Codec.BYTES, Codec.BYTES);
 
+  /// Asks a worker how a program's input is split, and what kind of result the program produces.
   public static final Procedure<Addressed<ProgramCodecs.ShapeRequest>, ProgramTraits> DESCRIBE =
       new Procedure<>(
           Service.TASKS, "describe", addressed(ProgramCodecs.REQUEST), ProgramCodecs.SHAPE);
 
+  /// Returns the description and options of an instruction (a built-in or plug-in program), given
+  /// its name.
   public static final Procedure<Addressed<String>, InstructionInfo> INSTRUCTION =
       new Procedure<>(
           Service.TASKS,

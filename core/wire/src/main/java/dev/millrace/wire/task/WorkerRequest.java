@@ -12,9 +12,10 @@ import java.util.Optional;
 ///
 /// @param epoch the balancer's epoch, which increases each time another balancer becomes the
 ///   primary
-/// @param session increases within an epoch each time the balancer gives up on the host
-/// @param process the process id that the host reported in this session, or 0 before its first
-///   response
+/// @param session identifies a series of exchanges with the host, within which its events are
+///   numbered. It increases within an epoch each time the balancer gives up on the host
+/// @param process the random number with which the host has identified its process in this session
+///   (see [WorkerStatus]), or 0 before its first response
 /// @param heard how many of the session's events the balancer has received
 /// @param batch the batch number, which ensures that a resent batch is executed only once; 0 for a
 ///   poll

@@ -7,8 +7,10 @@ import java.util.List;
 /// The response of a host (a node with workers) to the job scheduler's [WorkerRequest].
 ///
 /// @param process a non-zero random number that changes when the host restarts
-/// @param taken acknowledges all batches up to this number
-/// @param skipped how many of the session's events preceded `events`
+/// @param taken acknowledges all of the scheduler's batches of directives (such as starting a task)
+///   up to this batch number
+/// @param skipped how many events the host reported in this session before those in `events`. For
+///   example, if it is 5, the list starts with the sixth event
 /// @param events in order. Each is resent until a request acknowledges it
 /// @param more whether there are more events that did not fit
 /// @param progress the progress of the attempts that are still running after these events; empty if

@@ -142,7 +142,8 @@ public final class ChunkSet {
     return hashes().stream().filter(hash -> hash != 0).collect(Collectors.toUnmodifiableSet());
   }
 
-  /// Returns the chunks in those buckets that haven't changed since an earlier state of this set.
+  /// Returns the chunks of every bucket that has exactly the same contents as in an earlier state
+  /// of this set. A bucket that has gained or lost even one chunk is left out entirely.
   ///
   /// @param fingerprints the [#bucketFingerprints] of that earlier state
   public ChunkSet unchangedSince(Set<Long> fingerprints) {

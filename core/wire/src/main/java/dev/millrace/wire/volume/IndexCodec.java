@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// replace it with an [IndexManifest].
 ///
 /// A volume stores its chunks as records in append-only *segment* files. A *tombstone* is a record
-/// that deletes a record in a *target* segment.
+/// that deletes a record in a *target* segment. The fields of each chunk are those of an
+/// [IndexEntry].
 ///
 /// ```
 ///   0  u64  magic "MRINDEX1"

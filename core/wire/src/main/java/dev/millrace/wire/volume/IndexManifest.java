@@ -66,7 +66,8 @@ public record IndexManifest(
   ///
   /// @param marked whether the segment's last record is followed by a mark, a record that says how
   ///   much of the file is durable
-  /// @param unsettled whether it may contain dead records that have no tombstone
+  /// @param unsettled whether it may contain dead records that have no tombstone. An interrupted
+  ///   compaction leaves such records when it has already copied their chunks to another segment
   /// @param tombstones the number of tombstones (deletion records) in the segment, keyed by their
   ///   target segment
   public record SegmentState(
@@ -90,6 +91,8 @@ public record IndexManifest(
   }
 
   public byte[] encode() {
+    // Count the u64 fields in the layout: 9 fixed ones, 5 per run, 6 per segment, and 2 for each of
+    // a segment's target segments.
     int words = 9 + 5 * runs.size();
     for (SegmentState segment : segments) {
       words += 6 + 2 * segment.tombstones().size();

@@ -33,10 +33,12 @@ public final class IndexPage {
     return Math.ceilDiv(entries, ENTRIES);
   }
 
-  /// Ends the page to which entries were appended, and moves the position to the next.
+  /// Completes the page to which entries were just appended: pads it with zeros, and writes its
+  /// nonce, page number and checksum. Leaves the buffer positioned at the next page.
   ///
   /// @param out a little-endian heap buffer of whole pages
   public static void finish(ByteBuffer out, long nonce, long number) {
+    // Round the position down to the start of its page.
     int start = out.position() & -BYTES;
     out.put(new byte[start + BYTES - out.position()]);
     out.putLong(start + NONCE_OFFSET, nonce).putLong(start + NUMBER_OFFSET, number);

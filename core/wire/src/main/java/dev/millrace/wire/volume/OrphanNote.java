@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /// A leader's note to its successors about orphaned chunks, which nothing in the catalog
-/// references. It records how long they have been unreferenced.
+/// references. It records how long they have been unreferenced, so that a new leader doesn't have
+/// to start counting from zero.
 ///
 /// @param lineage the lineage of the leader that wrote it. The lineage increases whenever the
 ///   catalog is restored or recovered

@@ -56,7 +56,11 @@ public final class RecordCodec {
   private static final int COPY_OFFSET = 256;
   private static final int CRC_OFFSET = 124;
   private static final long MAGIC = 0x3144524345_52524DL; // "MRRECRD1"
+
+  /// If the magic number is wrong in at most this many bits, as after damage to one byte, the bytes
+  /// are treated as a damaged header. If more bits differ, no record is assumed to start there.
   private static final int MAGIC_BITS_MAY_DIFFER = 8;
+
   private static final int CHUNK = 1;
   private static final int TOMBSTONE = 2;
   private static final int MARK = 3;
@@ -213,11 +217,15 @@ public final class RecordCodec {
     return diagnose(Arrays.copyOfRange(bytes, at, at + HEADER_BYTES), expected);
   }
 
-  /// Finds the single damaged byte, or names a field with an impossible value.
+  /// Describes a header whose checksum or magic number is wrong. If the damage is limited to one
+  /// byte, the result includes the corrected header. Otherwise it reports a field with an
+  /// impossible value, or failing that, the checksum mismatch.
   private static Decoded<RecordHeader> diagnose(byte[] header, ExpectedPosition expected) {
     byte[] corrected = header.clone();
     int stored = (int) INT.get(header, CRC_OFFSET);
     int computed = Crc.of(header, 0, CRC_OFFSET);
+    // The offset of the damaged byte: `CRC_OFFSET` for any byte of the checksum itself, or -1 if no
+    // single byte explains the mismatch.
     int index = -1;
     if (plausibleChecksumDamage(stored, computed)) {
       index = CRC_OFFSET;

@@ -69,6 +69,8 @@ public record SegmentHeader(long volumeNumber, long segmentNumber, long nonce, D
       String what = first instanceof Decoded.Damaged<SegmentHeader> d ? d.what() : "segment magic";
       return new Decoded.Damaged<>(what, header);
     }
+    // Neither copy is intact. Report the damage to the first one, unless it is all zeros. The block
+    // counts as blank only if both copies are.
     return first instanceof Decoded.Blank<SegmentHeader> && !(copy instanceof Decoded.Blank)
         ? copy
         : first;

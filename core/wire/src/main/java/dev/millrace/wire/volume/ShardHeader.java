@@ -10,8 +10,10 @@ import dev.millrace.wire.EncryptedChunk;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/// The header that each shard of a chunk carries instead of a plain recovery header. It is
-/// identical for all shards, and can be read without a key.
+/// The header of a *shard*, one of the parts into which erasure coding splits a chunk. A whole
+/// chunk is stored with a *recovery header*, the encrypted metadata from which the catalog can be
+/// rebuilt. A shard has this header in that place, which adds the whole chunk's size and checksum.
+/// It is identical for all shards of a chunk, and can be decoded without a key.
 ///
 /// ```
 /// 0  format, 3. Formats 1 and 2 are the recovery headers of whole chunks

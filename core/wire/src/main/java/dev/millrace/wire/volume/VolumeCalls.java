@@ -40,7 +40,10 @@ public final class VolumeCalls {
   /// A request, with the fencing token of the leader that makes it.
   public record Fenced<B>(FencingToken fencingToken, B body) {}
 
-  /// The volume and epoch to which an order applies, and the affected chunks, if any.
+  /// The volume to which an order applies, and the affected chunks, if any.
+  ///
+  /// @param epoch the volume's epoch, which increases whenever the set of nodes that store it
+  ///   changes
   public record ChunkSelection(VolumeId volume, long epoch, ChunkSet chunks) {}
 
   public record Pull(ChunkSelection selection, NodeId source) {}
@@ -65,15 +68,20 @@ public final class VolumeCalls {
   private static final Codec<ChunkSelection> SELECTION_CODEC =
       Codec.of(VolumeOrder.parser(), selection -> write(selection).build(), VolumeCalls::selection);
 
+  /// Orders a node to accept writes to a volume in the given epoch, creating the volume if needed.
   public static final Procedure<Fenced<ChunkSelection>, Done> OPEN =
       order(Service.ORDERS, "open-volume", SELECTION_CODEC, Codec.NOTHING);
 
-  /// Orders a node to close a volume to writes.
+  /// Orders a node to close a volume to writes. Despite the name, this is distinct from the fencing
+  /// token, which every order carries.
   public static final Procedure<Fenced<ChunkSelection>, Done> FENCE =
       order(Service.ORDERS, "fence-volume", SELECTION_CODEC, Codec.NOTHING);
 
+  /// Orders a node to delete a volume with all its chunks.
   public static final Procedure<Fenced<ChunkSelection>, Done> DROP =
       order(Service.BULK_ORDERS, "drop-volume", SELECTION_CODEC, Codec.NOTHING);
+
+  /// Orders a node to delete the selected chunks. The epoch is ignored.
   public static final Procedure<Fenced<ChunkSelection>, Done> FREE =
       order(Service.BULK_ORDERS, "free-chunks", SELECTION_CODEC, Codec.NOTHING);
 
@@ -92,8 +100,8 @@ public final class VolumeCalls {
               order -> new Pull(selection(order), ValueCodec.nodeId(order.getSource()))),
           SELECTION_CODEC);
 
-  /// Orders a node to rebuild chunks from other nodes' parts. The response lists the chunks that
-  /// could not be rebuilt.
+  /// Orders a node to rebuild chunks from the parts of the volume (erasure-coded shards or whole
+  /// copies) that other nodes store. The response lists the chunks that could not be rebuilt.
   public static final Procedure<Fenced<Rebuild>, ChunkSelection> REBUILD =
       order(
           Service.BULK_ORDERS,

@@ -6,7 +6,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
 
-/// A volume's epoch as one member knows it, stored in the `epoch` file in the volume's folder:
+/// A volume's epoch as one of its *members* (the nodes that store the volume) knows it. Each write
+/// carries an epoch, so that a member can reject a writer whose list of members is out of date. It
+/// is stored in the `epoch` file in the volume's folder:
 ///
 /// ```
 ///   0  u64  magic "MREPOCH1"

@@ -33,6 +33,7 @@ public final class ClientCodec {
   private static final int MAX_OPTIONS = 32;
   private static final int DESCRIPTION_CHARS = 200;
 
+  // The values of the `state` field in an external worker's `worker_status` header.
   private static final int IDLE = 1;
   private static final int RUNNING = 2;
   private static final int FINISHED = 3;
@@ -61,6 +62,7 @@ public final class ClientCodec {
 
   private static ClientRequest transfer(VersionId file, ForeignProto.Transfer body) {
     int credit = (int) requireInRange("credit", body.getCredit(), 1, ClientRequest.MAX_CREDIT);
+    // The header's file id is a version id for FETCH, but a job id for INPUT and OUTPUT.
     JobId job = new JobId(file.value());
     return switch (body.getWhatCase()) {
       case FETCH -> {

@@ -12,8 +12,8 @@ import java.util.List;
 /// transfer a file or to act as a worker. An *attempt* is one execution of a task by such a worker.
 /// Lengths and offsets are never negative.
 public sealed interface ClientRequest {
-  /// The maximum credit, which is the number of blocks of a transfer that may be in flight. That is
-  /// 1 MiB, enough to keep ZeroMQ's encryption (CURVE) busy.
+  /// The maximum credit, which is the number of blocks of a transfer that may be in flight. Four
+  /// blocks of 256 KiB are 1 MiB, enough to keep ZeroMQ's encryption (CURVE) busy.
   int MAX_CREDIT = 4;
 
   /// Downloads a stored file.
@@ -49,6 +49,7 @@ public sealed interface ClientRequest {
   /// Uploads the next bytes of the worker's output.
   record Output(Attempt attempt, long lengthBytes, int credit) implements OfAttempt {}
 
+  /// Tells the gateway that the worker is still computing, so that it isn't considered lost.
   record Running(Attempt attempt) implements OfAttempt {}
 
   record Finished(Attempt attempt, long outputBytes) implements OfAttempt {}

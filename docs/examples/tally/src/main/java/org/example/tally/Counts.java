@@ -9,30 +9,37 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// How often each value came. Holds no more than fits into the state of a piece. A value is any
-/// bytes, as a text with one character for each.
+/// Counts how often each value occurs. Millrace splits a job's input into *pieces*, which are
+/// counted separately. Each piece returns its counts as a byte array called its *state*, and the
+/// states are added up at the end. The counts must therefore stay small enough to fit in a state.
+///
+/// A value can be any sequence of bytes. It is held as a string with one character per byte
+/// (ISO 8859-1).
 final class Counts {
-  /// Values that are told apart.
+  /// The maximum number of distinct values.
   static final int VALUES = 10_000;
 
-  /// Bytes of one value.
+  /// The maximum length of one value.
   static final int VALUE_BYTES = 1000;
 
-  /// The state of a piece may have 1 MiB.
+  /// Millrace limits the state of a piece to 1 MiB.
   private static final int STATE_BYTES = 1 << 20;
 
+  /// The size of a value's count and length in the state.
   private static final int ROW_BYTES = Long.BYTES + Integer.BYTES;
 
   private final Map<String, Long> counts = new HashMap<>();
   private int stateBytes;
 
-  /// @param count how often it came
+  /// A value and the number of times that it occurred.
   record Row(String value, long count) {}
 
-  /// Counts a value.
+  /// Adds `count` occurrences of a value.
   ///
-  /// @throws InstructionException when there are too many
+  /// @throws InstructionException if there are too many distinct values, or they don't fit in a
+  ///   state
   void add(String value, long count) {
+    // The new total equals `count` only if the value hasn't been seen before.
     if (counts.merge(value, count, Long::sum) == count) {
       stateBytes += ROW_BYTES + value.length();
       if (counts.size() > VALUES || stateBytes > STATE_BYTES) {
@@ -44,7 +51,7 @@ final class Counts {
     }
   }
 
-  /// The most frequent first; of the same frequency, the greatest bytes first.
+  /// Returns the values, most frequent first. Ties are in descending byte order.
   List<Row> rows() {
     return counts.entrySet().stream()
         .map(entry -> new Row(entry.getKey(), entry.getValue()))
@@ -52,8 +59,8 @@ final class Counts {
         .toList();
   }
 
-  /// Writes each value as its count (8 bytes), its length (4 bytes) and its bytes. The values have
-  /// the order of the rows, so that two runs over a piece return the same state.
+  /// Writes each value as its count (8 bytes), its length (4 bytes) and its bytes. The values are
+  /// sorted, so that two runs over the same piece return identical states.
   byte[] toState() {
     ByteBuffer state = ByteBuffer.allocate(stateBytes);
     for (Row row : rows()) {
@@ -63,7 +70,7 @@ final class Counts {
     return state.array();
   }
 
-  /// Adds what another piece counted.
+  /// Adds the counts in a state that [#toState] wrote.
   void addState(byte[] state) {
     ByteBuffer left = ByteBuffer.wrap(state);
     while (left.hasRemaining()) {

@@ -11,12 +11,14 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 
-/// One use of `tally`: each piece is counted by itself, and the last step adds the counts up.
-/// Immutable, since many pieces run at once.
+/// One invocation of `tally`, with its options. Millrace splits the input into *pieces*, and calls
+/// [#run] for each piece to count its values. It then passes all the results (the *states*) to
+/// [#answer], which adds them up. Immutable, because many pieces run at once.
 ///
-/// @param field from 1
+/// @param field the number of the field to count, starting at 1
 record TallyCall(int field, byte delimiter) implements Call.Summary {
-  /// Bytes that are read at a time: the memory that a piece needs does not grow with its size.
+  /// The size of the read buffer in bytes. The input is streamed, so memory use doesn't grow with
+  /// the size of a piece.
   private static final int BUFFER = 1 << 18;
 
   /// Millrace cuts the input after line feeds, so that a piece holds whole lines.

@@ -9,11 +9,12 @@ import dev.millrace.plugin.Option;
 import dev.millrace.plugin.Options;
 import java.util.List;
 
-/// How often each value of a field comes, the most frequent first: the answer is what `cut -f N |
-/// sort | uniq -c | sort -rn` prints with LC_ALL=C, for all inputs together.
+/// An example plug-in that counts how often each value of a field occurs, and lists the most
+/// frequent first. The result is what `cut -f N | sort | uniq -c | sort -rn` prints with LC_ALL=C,
+/// for all inputs together.
 ///
-/// Public, with a constructor without parameters, and named in
-/// `META-INF/services/dev.millrace.plugin.Instruction`: so Millrace finds it.
+/// For Millrace to find a plug-in, its class must be public, have a no-argument constructor, and be
+/// listed in `META-INF/services/dev.millrace.plugin.Instruction`.
 public final class TallyInstruction implements Instruction {
   @Override
   public String name() {
@@ -25,7 +26,8 @@ public final class TallyInstruction implements Instruction {
     return "Counts how often each value of a field comes.";
   }
 
-  /// Help and completion are made of this, and what people type is checked against it.
+  /// Declares the options. Millrace generates help and shell completion from this list, and
+  /// validates the user's arguments against it.
   @Override
   public List<Option> options() {
     return List.of(
@@ -42,7 +44,8 @@ public final class TallyInstruction implements Instruction {
     return "tally -f 9 -d ' ' apache_access.log";
   }
 
-  /// What a declaration can't say is checked here.
+  /// Creates the call for one job. It checks the one rule that [#options] can't express: the
+  /// delimiter must be a single byte.
   @Override
   public Call call(Options options) {
     byte[] delimiter = {'\t'};

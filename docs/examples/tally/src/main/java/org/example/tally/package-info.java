@@ -1,2 +1,3 @@
-/// Counts how often each value of a field comes in lines of text: an example of a plug-in.
+/// An example plug-in that counts how often each value of a field occurs in lines of text. Start
+/// with `TallyInstruction`.
 package org.example.tally;
