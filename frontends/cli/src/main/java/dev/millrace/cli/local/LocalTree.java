@@ -246,7 +246,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
 
   private Entry describe(Folder folder, Path child, String name) {
     BasicFileAttributes attributes;
-    Optional<DataFolders.Found> entered = Optional.empty();
+    Optional<DataFolders.Found> linkedDataFolder = Optional.empty();
     try {
       attributes = FileModes.read(child, LinkOption.NOFOLLOW_LINKS);
       boolean junction = attributes.isOther() && SymbolicLink.isJunction(child);
@@ -258,16 +258,16 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
       }
       if ((junction || attributes.isSymbolicLink()) && links == SymlinkMode.FOLLOW) {
         attributes = FileModes.read(child);
-        entered = data.findEnclosing(child);
+        linkedDataFolder = data.findEnclosing(child);
       }
     } catch (IOException e) {
       return new Entry(name, new Found.Failed(unreadable(child, e)), null);
     }
     String key = folder.prefix() + name;
-    if (entered.isPresent()) {
+    if (linkedDataFolder.isPresent()) {
       String end = attributes.isDirectory() ? "/" : "";
       return new Entry(
-          name + end, new Found.Reserved(key + end, child, "a link into " + entered.get()), null);
+          name + end, new Found.Reserved(key + end, child, "a link into " + linkedDataFolder.get()), null);
     }
     if (attributes.isDirectory()) {
       try {

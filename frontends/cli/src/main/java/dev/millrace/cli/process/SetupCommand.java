@@ -94,12 +94,12 @@ public final class SetupCommand implements Command {
     Optional<URI> api;
     Optional<String> token = Optional.empty();
     try {
-      require(service.runMillrace(up), "start");
+      requireSuccess(service.runMillrace(up), "start");
       api = node(service, session).flatMap(HomeProcess::api);
       if (clusterOptions.found() && !alreadyMember) {
         token =
             Optional.of(
-                require(
+                requireSuccess(
                     service.runMillrace(List.of("token", "--roles", ALL_ROLES, "--uses", "2")),
                     "make a token"));
       }
@@ -172,7 +172,7 @@ public final class SetupCommand implements Command {
     return words;
   }
 
-  private static String require(SystemTools.Result result, String action) {
+  private static String requireSuccess(SystemTools.Result result, String action) {
     if (result.status() != 0) {
       throw refused(
           "the node could not " + action, "fix the errors shown above, then run the command again");

@@ -146,17 +146,17 @@ public final class ClusterJsonViews {
 
   /// Returns the output of `millrace health --json`.
   public static Map<String, @Nullable Object> health(
-      boolean healthy, Redundancy ledger, List<Problem> problems) {
+      boolean healthy, Redundancy redundancy, List<Problem> problems) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("healthy", healthy);
-    fields.put("versions", ledger.versions());
-    fields.put("lost", ledger.lost());
-    fields.put("at_risk", ledger.atRisk());
-    fields.put("below_target", ledger.belowTarget());
-    fields.put("counting", ledger.counting());
+    fields.put("versions", redundancy.versions());
+    fields.put("lost", redundancy.lost());
+    fields.put("at_risk", redundancy.atRisk());
+    fields.put("below_target", redundancy.belowTarget());
+    fields.put("counting", redundancy.counting());
     fields.put(
-        "counted", ledger.countedMillis() == 0 ? null : JsonViews.time(ledger.countedMillis()));
-    fields.put("repairing", repairing(ledger.repairing()));
+        "counted", redundancy.countedMillis() == 0 ? null : JsonViews.time(redundancy.countedMillis()));
+    fields.put("repairing", repairing(redundancy.repairing()));
     fields.put("problems", problems.stream().map(ClusterJsonViews::problem).toList());
     return fields;
   }

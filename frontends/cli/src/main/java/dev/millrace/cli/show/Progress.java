@@ -35,7 +35,7 @@ public final class Progress implements AutoCloseable {
   private final PrintStream err;
   private final Style style;
   private volatile Optional<Long> remainingMillis = Optional.empty();
-  private volatile List<String> facts = List.of();
+  private volatile List<String> details = List.of();
 
   @GuardedBy("this")
   private @Nullable ProgressBar bar;
@@ -75,7 +75,7 @@ public final class Progress implements AutoCloseable {
   /// Sets details to show after the percentage, in place of the bar, the byte counts and the note.
   /// Details at the end of the list are dropped if the line is too short.
   public void setDetails(List<String> inOrder) {
-    facts = inOrder.stream().map(Printable::of).toList();
+    details = inOrder.stream().map(Printable::of).toList();
   }
 
   @GuardedBy("this")
@@ -89,7 +89,7 @@ public final class Progress implements AutoCloseable {
               .setConsumer(consumer())
               .setRenderer((state, columns) -> fit(renderDetails(state, columns), columns));
       // The details can change even while no bytes are processed.
-      bar = (facts.isEmpty() ? builder : builder.continuousUpdate()).build();
+      bar = (details.isEmpty() ? builder : builder.continuousUpdate()).build();
     }
     return bar;
   }
@@ -119,7 +119,7 @@ public final class Progress implements AutoCloseable {
   }
 
   private String renderDetails(ProgressState state, int columns) {
-    List<String> all = facts;
+    List<String> all = details;
     if (all.isEmpty()) {
       return render(state);
     }
@@ -127,8 +127,8 @@ public final class Progress implements AutoCloseable {
     StringBuilder line =
         new StringBuilder(
             String.format(Locale.ROOT, "%s %3d%%, %s", task, percent, all.getFirst()));
-    for (String fact : all.subList(1, all.size())) {
-      String more = ", " + fact;
+    for (String detail : all.subList(1, all.size())) {
+      String more = ", " + detail;
       if (line.length() + more.length() > columns) {
         break;
       }

@@ -30,7 +30,7 @@ public final class ResultProvenance {
           jobs.explain(job, sourceMetadata.get().input(), 1 + CompanionRule.MOST_PATTERNS);
       ProgramSettings settings = explanation.computed().spec().program().settings();
       if (settings.each()) {
-        return with(
+        return withInputs(
             explanation,
             explanation.inputs().stream().limit(settings.companions().groupSize()).toList());
       }
@@ -53,10 +53,10 @@ public final class ResultProvenance {
     String path = result.key().value().substring(spec.outputKey().value().length() + 1);
     return EachNames.outputOf(path, byOutput.keySet(), spec.program())
         .map(byOutput::get)
-        .map(input -> with(explanation, List.of(input)));
+        .map(input -> withInputs(explanation, List.of(input)));
   }
 
-  private static Explanation with(Explanation explanation, List<Explanation.Input> inputs) {
+  private static Explanation withInputs(Explanation explanation, List<Explanation.Input> inputs) {
     return new Explanation(
         explanation.job(), explanation.computed(), inputs.size(), inputs, explanation.ancestors());
   }
