@@ -25,8 +25,9 @@ public final class KeyFolder {
   private final Deque<String> earlierPrefixKeys = new ArrayDeque<>();
   private final NameCollisions collisions = new NameCollisions();
 
-  /// The folder part of the previous key. It is kept as a string, because two `Path`s can be equal
-  /// although they differ in letter case.
+  /// The folder part of the previous key, such as `a/b/` for `a/b/c`. Those folders have already
+  /// been checked and created, so the next key with the same folder part skips that work. It is a
+  /// string, because two `Path`s can be equal although they differ in letter case.
   private String lastPrefix = "";
 
   /// Creates the folder when it is missing.
@@ -92,7 +93,8 @@ public final class KeyFolder {
         && Stream.of(key.split("/", -1)).noneMatch(Set.of("", ".", "..")::contains);
   }
 
-  /// Clears the cached check of the current folder. Call this after creating symbolic links.
+  /// Makes the next key check its parent folders again, even if they are the same as the previous
+  /// key's. Call this after creating symbolic links, which could lead out of the root.
   public void forgetCheckedFolders() {
     lastPrefix = "";
   }
@@ -137,6 +139,8 @@ public final class KeyFolder {
     }
   }
 
+  /// Returns the local folder for a key's file. Unless the previous key was in the same folder,
+  /// this also creates the folder and deletes the temporary files that killed downloads left there.
   private Path parent(String key, String[] names) {
     Path parent = root;
     for (int i = 0; i < names.length - 1; i++) {

@@ -21,8 +21,10 @@ public final class KeyOrder {
     return left.length() - right.length();
   }
 
-  // In UTF-16, U+E000 to U+FFFF come after the surrogates. In the order of code points they come
-  // before them, so swap the two.
+  // Returns a char's position in code point order. A pair of surrogates (0xD800 to 0xDFFF) encodes
+  // a code point above U+FFFF, so surrogates must sort after the chars 0xE000 to 0xFFFF, although
+  // their values are lower. The two ranges are therefore swapped: the surrogates move up to start
+  // at 0xF800, and the chars after them move down to start at 0xD800.
   private static int rank(char c) {
     if (c < Character.MIN_SURROGATE) {
       return c;

@@ -55,6 +55,11 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
   /// @param folder the folder to descend into, or null if there is none
   private record Entry(String sortName, Found found, @Nullable Folder folder) {}
 
+  /// A folder to traverse.
+  ///
+  /// @param prefix its path below the root, which ends with `/`, or is empty for the root
+  /// @param identity its device and inode, or else its real path. It reveals when a link leads to
+  ///   an ancestor folder or to the home
   private record Folder(Path path, String prefix, Object identity) {}
 
   /// A name in a folder.
@@ -64,6 +69,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
   ///   entry
   private record Name(String sortName, String raw, @Nullable Entry entry) {}
 
+  /// A folder on the way from the root to the current entry, with the names that are left to visit.
   private record Level(Folder folder, ExternalSort<Name> sort, Iterator<Name> names) {}
 
   /// Why a folder without entries is [Found.Skipped].
@@ -94,7 +100,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
   private final KeyFilter filter;
   private final String filterPrefix;
 
-  /// The report about the root folder itself, if any, until it has been returned.
+  /// The [Found.Skipped] entry for a root folder that is empty, until it has been returned.
   private @Nullable Found atRoot;
 
   /// @param home the node's own folder, which is skipped because storing it would change it
@@ -148,6 +154,8 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     return next;
   }
 
+  /// Enters a subfolder, unless it is its own ancestor or belongs to Millrace. Returns an entry
+  /// that explains why the folder yields no files, or null if there is nothing to report.
   private @Nullable Found descend(Folder folder) {
     for (Level level : levels) {
       if (level.folder().identity().equals(folder.identity())) {
@@ -172,7 +180,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
 
   /// Lists a folder and makes it the current level of the traversal.
   ///
-  /// @return an entry for the folder itself, if there is something to report about it
+  /// @return a [Found.Skipped] entry if the folder is empty and no filter is in use, or else null
   private @Nullable Found enter(Folder folder) throws IOException {
     ExternalSort<Name> sort = new ExternalSort<>(ORDER, NAMES);
     try (DirectoryStream<Path> children = Files.newDirectoryStream(folder.path())) {
@@ -244,6 +252,8 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     return describe(folder, child, name);
   }
 
+  /// Classifies a child by its file type and by `links`: as a file to store, a folder to descend
+  /// into, or an entry that is skipped, reserved or unreadable.
   private Entry describe(Folder folder, Path child, String name) {
     BasicFileAttributes attributes;
     Optional<DataFolders.Found> linkedDataFolder = Optional.empty();

@@ -26,12 +26,16 @@ import org.jspecify.annotations.Nullable;
 /// Claimed names are remembered because their files may still be downloading. Paths must come in
 /// listing order. Not thread-safe.
 final class NameCollisions {
+  /// What some file systems ignore in a name: invisible Unicode formatting characters, and trailing
+  /// dots and spaces.
   private static final Pattern IGNORABLE = Pattern.compile("\\p{Cf}|[. ]+$");
 
   /// The known names in the folder that was checked last and in its ancestors, grouped by their
   /// `fold`ed form. Other folders are forgotten.
   private final Map<Path, Map<String, List<String>>> folders = new HashMap<>();
 
+  // Whether the file system ignores letter case, and whether it merges the Unicode forms of an
+  // accented letter. Each is null until it is first needed and tested.
   private @Nullable Boolean ignoresCase;
   private @Nullable Boolean normalizes;
 
@@ -54,8 +58,9 @@ final class NameCollisions {
 
   /// Returns the differently spelled file that a name refers to, if any. Writes nothing.
   Optional<String> existingEquivalentName(Path folder, String name) throws IOException {
-    // A file system that ignores case also finds an ASCII name in upper and in lower case. Testing
-    // that first avoids listing the folder on a case-sensitive file system.
+    // Two cheap tests avoid listing the folder. A name that leads to no file has no equivalent. Nor
+    // does an ASCII name on a case-sensitive file system, which shows itself by not finding the
+    // name in both upper and lower case.
     if (!exists(folder, name)
         || (isAscii(name)
             && !(exists(folder, name.toUpperCase(Locale.ROOT))
@@ -95,6 +100,8 @@ final class NameCollisions {
     }
   }
 
+  /// Returns the existing and claimed names in `folder` that have the same `fold`ed form as `name`.
+  /// The list is the one in the cache, so adding a name to it claims that name.
   private List<String> similarNames(Path folder, String name) throws IOException {
     Map<String, List<String>> names = folders.get(folder);
     if (names == null) {

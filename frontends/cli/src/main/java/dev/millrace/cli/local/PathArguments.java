@@ -30,8 +30,9 @@ public record PathArguments(Path workingDirectory) {
     return isWindowsPath(typed) ? typed.replaceFirst("^[A-Za-z]:", "") : typed;
   }
 
-  /// Returns the [#slashed] paths, with each pattern replaced by its sorted matches. Stored names
-  /// are passed through. Fails with NO_SUCH_FILE if a pattern matches nothing.
+  /// Returns the [#slashed] paths, with each pattern replaced by its sorted matches. The names of
+  /// stored files (`mr://…`) are left unchanged. Fails with NO_SUCH_FILE if a pattern matches
+  /// nothing.
   public List<String> expand(List<String> words) {
     List<String> expanded = new ArrayList<>();
     for (String word : words) {

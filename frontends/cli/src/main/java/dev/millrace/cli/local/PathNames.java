@@ -107,6 +107,9 @@ public final class PathNames {
     if (shown.chars().allMatch(c -> c < 0x80) || !hasByteNames(path)) {
       return shown.replace(path.getFileSystem().getSeparator(), "/").getBytes(UTF_8);
     }
+    // A URI has the exact bytes, percent-encoded. It is always absolute, so a relative path is put
+    // under `/`, and that slash is skipped afterwards. So is the slash that `toUri` appends to a
+    // folder.
     String raw = path.getFileSystem().getPath("/").resolve(path).toUri().getRawPath();
     int end = raw.endsWith("/") && !shown.endsWith("/") ? raw.length() - 1 : raw.length();
     return unescape(raw, path.isAbsolute() ? 0 : 1, end);

@@ -30,6 +30,7 @@ public final class RawArguments {
     if (allValidUtf8) {
       return args;
     }
+    // The command line starts with `java` and the JVM's options, so `args` are its last words.
     List<String> words = read(ARGUMENTS);
     return words.size() < args.length
         ? args

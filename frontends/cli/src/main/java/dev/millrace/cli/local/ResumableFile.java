@@ -99,6 +99,7 @@ public final class ResumableFile implements AutoCloseable {
   ///   which case they are deleted
   public void commit() {
     try {
+      // An ETag of 32 hex digits is the MD5 of the content. Other ETags can't be checked.
       if (keptBytes > 0 && etag.matches("[0-9a-f]{32}") && !etag.equals(md5())) {
         Files.delete(part);
         throw new MillraceException(

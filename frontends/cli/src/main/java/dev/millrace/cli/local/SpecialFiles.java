@@ -16,6 +16,7 @@ public final class SpecialFiles {
   private static final Pattern DESCRIPTOR =
       Pattern.compile("(/dev/fd|/proc/self/fd|/proc/thread-self/fd)/([0-9]{1,9})");
 
+  /// The bits of a Unix file mode that hold the file type (`S_IFMT`).
   private static final int TYPE_MASK = 0xf000;
 
   private static final int TYPE_REGULAR = 0x8000;
@@ -69,7 +70,8 @@ public final class SpecialFiles {
     };
   }
 
-  /// Opens the path for appending, so that a file with an open descriptor keeps its contents.
+  /// Opens the path for appending. A path such as `/dev/fd/3` may lead to an ordinary file that
+  /// already has content, which must not be overwritten.
   static FileChannel append(Path path) throws IOException {
     return FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
   }

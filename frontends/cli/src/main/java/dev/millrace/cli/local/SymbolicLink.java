@@ -40,7 +40,8 @@ public final class SymbolicLink {
     }
   }
 
-  /// Whether a path is a Windows junction: a link to a folder, which Java doesn't report as a link.
+  /// Whether a path is a Windows junction: a link to a folder, which Java reports as "other" rather
+  /// than as a link. It differs from other such folders in that its real path is somewhere else.
   static boolean isJunction(Path path) throws IOException {
     return Platform.of(path).isWindows()
         && Files.isDirectory(path)

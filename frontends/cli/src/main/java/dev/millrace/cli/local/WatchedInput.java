@@ -8,10 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// Reads a [LocalFile]. Before it returns the last byte or the end, it checks that the file has not
-/// changed. So a caller that has read it to the end has a consistent file. It fails with an
-/// `IOException` whose cause is the [MillraceException]. [#failure] also returns this cause,
-/// because a client may wrap the exception. Not thread-safe.
+/// Reads a [LocalFile] for an upload. Before it returns the last byte or the end of the stream, it
+/// checks that the file has not changed, so a caller that reads to the end has a consistent copy.
+///
+/// A node on the same machine may read the file directly instead of through this stream. Then
+/// `readElsewhere` is called while the node reads, and `endedElsewhere` makes the final check.
+///
+/// A failure is thrown as an `IOException` whose cause is a [MillraceException]. [#failure] also
+/// returns this cause, because a client may wrap the exception. Not thread-safe.
 public final class WatchedInput extends FileBody {
   private final LocalFile file;
 
@@ -97,6 +101,9 @@ public final class WatchedInput extends FileBody {
     }
   }
 
+  /// Reads from a file whose size is known. If the content ends early or continues past that size,
+  /// there are two possible causes. Either the file changed, and `verifyUnchanged` throws, or it
+  /// didn't, and its file system reports the wrong size.
   private int readExpected(byte[] target, int offset, int length, long expectedBytes)
       throws IOException {
     if (readBytes == expectedBytes) {

@@ -75,7 +75,8 @@ public final class DoctorCommand implements Command {
   private record Verdict(boolean refuses, String text) {}
 
   /// Checks this machine's sandbox level against the store's policy: first for an administrator's
-  /// commands, and then for those of other users.
+  /// commands, and then for those of other users. The second argument of `JobSandbox` is true for
+  /// an administrator's job, and the `false` passed to `refusal` means a command, not an SQL query.
   private static Verdict verdict(SandboxLevel level, Session session) {
     var allowed = new Verdict(false, "allows commands and SQL at this level");
     if (level == SandboxLevel.FULL) {

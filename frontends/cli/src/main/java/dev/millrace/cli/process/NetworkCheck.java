@@ -42,6 +42,8 @@ final class NetworkCheck {
     }
     List<Member> machines = oneOfEachMachine(members);
     try (Progress progress = session.progress("doctor", false)) {
+      // Each machine sends to the next ones in the list, wrapping around at the end. With machines
+      // A to D, A sends to B and C, and D sends to A and B.
       for (int i = 0; i < machines.size(); i++) {
         for (int step = 1; step <= PARTNERS && step < machines.size(); step++) {
           progress.update(0, -1, "measuring from " + Printable.of(machines.get(i).machine()));
@@ -57,6 +59,8 @@ final class NetworkCheck {
             .findings());
   }
 
+  /// Picks one responding (`OPEN`) node from each machine. A machine that has none is added to
+  /// `unmeasured`.
   private List<Member> oneOfEachMachine(List<Member> members) {
     Map<String, Member> responding = new TreeMap<>();
     members.stream()

@@ -39,6 +39,7 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
     }
     long best = best(_ -> true).orElseThrow();
     List<String> findings = new ArrayList<>();
+    // Find the machines that are slow with all of their partners.
     for (Member machine : machines) {
       long rate = rateOf(machine).orElse(best);
       if (rate * MUCH_SLOWER <= best) {
@@ -51,6 +52,7 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
                     effect(machine, rate)));
       }
     }
+    // Find the routes that are slow although the machines at both ends are fast with others.
     for (Measured link : lines) {
       long slowerEndRate = Math.min(rateOf(link.from()).orElse(0), rateOf(link.to()).orElse(0));
       if (link.rate() * MUCH_SLOWER <= slowerEndRate) {
@@ -88,6 +90,8 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
         + ".";
   }
 
+  /// The speed of a machine's own link in bytes per second: the lower of its sending and receiving
+  /// rates, or whichever of them was measured. Empty if neither was.
   private OptionalLong rateOf(Member machine) {
     OptionalLong sent = best(link -> link.from().equals(machine));
     OptionalLong received = best(link -> link.to().equals(machine));

@@ -87,6 +87,8 @@ public final class SetupCommand implements Command {
     new FusermountProfile(root(session), tools(session))
         .installOrSuggest(arguments.flag("--apparmor"), service.home())
         .ifPresent(session::printNotice);
+    // Stop whatever runs on the data directory. Then make the first start outside systemd, create
+    // the join token for a new cluster, and stop the node again so that systemd can start it.
     service.stop();
     Supervision supervision = session.access().supervision();
     supervision.stop(supervision.processes(service.home()));

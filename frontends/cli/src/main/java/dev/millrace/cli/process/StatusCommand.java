@@ -32,6 +32,8 @@ public final class StatusCommand implements Command {
     processes.forEach(process -> lines.addAll(describe(process)));
     boolean client = isClient(home) || !session.access().runsNodes();
     boolean running = !processes.isEmpty();
+    // Ask for the cluster's state only if something can respond: a remote gateway, a node here that
+    // serves an API, or the cluster of `millrace local`.
     if (client
         || processes.stream()
             .anyMatch(one -> one.api().isPresent() || one.command().equals("local"))) {

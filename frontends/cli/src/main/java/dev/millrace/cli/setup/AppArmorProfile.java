@@ -39,6 +39,7 @@ public final class AppArmorProfile {
   public Optional<String> installOrSuggest(boolean installRequested) {
     Path folder = root.resolve("etc/apparmor.d");
     Path file = folder.resolve("bwrap");
+    // Nothing is needed if the kernel doesn't restrict namespaces, or bubblewrap has a profile.
     if (!text(root.resolve("proc/sys/kernel/apparmor_restrict_unprivileged_userns")).startsWith("1")
         || Stream.of(file, folder.resolve("bwrap-userns-restrict")).anyMatch(Files::exists)) {
       return Optional.empty();

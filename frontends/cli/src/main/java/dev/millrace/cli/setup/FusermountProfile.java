@@ -32,6 +32,7 @@ public record FusermountProfile(Path root, SystemTools tools) {
     Path folder = root.resolve("etc/apparmor.d");
     Path profile = folder.resolve("fusermount3");
     Path local = folder.resolve("local/fusermount3");
+    // Nothing is needed if there is no such profile, AppArmor is off, or the profile is disabled.
     if (!Files.exists(profile)
         || !Files.exists(root.resolve("sys/kernel/security/apparmor"))
         || Files.exists(folder.resolve("disable/fusermount3"), LinkOption.NOFOLLOW_LINKS)) {

@@ -53,7 +53,9 @@ public final class NodeService {
     this.home =
         requireSafeInUnitFile(
             chosenHome.or(this::homeOfLastSetup).orElse(root.resolve("var/lib/millrace")));
-    // A source checkout builds itself when it is launched, which only its owner can do.
+    // The service runs as the owner of the existing data. If there is no data yet, it runs as the
+    // default user, except from a source checkout: a checkout builds itself when it is launched,
+    // which only its owner can do.
     boolean checkout = Files.exists(launcher.resolveSibling("pom.xml"));
     this.user = hasData() ? owner(home) : checkout ? owner(launcher) : DEFAULT_USER;
     this.javaHome =
@@ -118,6 +120,7 @@ public final class NodeService {
   /// Creates the account and the folders that are missing. A home that exists stays as it is.
   public void prepare() {
     String[] names = home.toFile().list();
+    // A folder that no node has used yet may only contain what is put there before the first start.
     if (!hasData()
         && names != null
         && !Set.of("millrace.toml", "plugins", "logs", "lost+found").containsAll(List.of(names))) {
@@ -241,6 +244,7 @@ public final class NodeService {
   /// @return whether the user's commands now go to this node
   public boolean connectUserToNode(String person, URI api) {
     String[] account = tools.run(List.of("getent", "passwd", person)).output().split(":", -1);
+    // The sixth field of a passwd entry is the user's home directory.
     if (account.length < 6) {
       return false;
     }

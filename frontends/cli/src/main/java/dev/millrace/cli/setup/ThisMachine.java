@@ -52,6 +52,7 @@ public final class ThisMachine {
             .map(line -> line.split("\\s+", 3))
             .filter(row -> row.length == 3)
             .toList();
+    // Each row starts with the interface and the destination. The default route's is all zeros.
     List<String> devices = rows.stream().map(row -> row[0]).distinct().toList();
     return rows.stream()
         .filter(row -> row[1].equals("00000000") || devices.size() == 1)

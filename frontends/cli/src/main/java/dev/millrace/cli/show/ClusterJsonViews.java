@@ -76,10 +76,12 @@ public final class ClusterJsonViews {
     fields.put("data", addresses.data().toString());
     fields.put("api", api);
     fields.put("generation", member.generation());
+    // A pulse is a UDP heartbeat. If none get through, the node is heard only over TCP.
     fields.put("pulse", node.contact().byPulse() ? "udp" : "tcp");
     fields.put("pulse_age_ms", node.contact().age().toMillis());
     fields.put("rtt_ms", node.contact().roundTrip().toMillis());
     fields.put("busy", node.contact().busy());
+    // A bad line means that the leader hears from the node, but no other node can send data to it.
     if (node.contact().badLine()) {
       fields.put("bad_line", true);
     }

@@ -22,7 +22,12 @@ public final class ClusterText {
   private ClusterText() {}
 
   /// Returns a table with one row for each node, and for each foreign worker (an external program
-  /// connected through a gateway). A star marks the leading master.
+  /// connected through a gateway). A star marks the leading master. Some cells have special values:
+  ///
+  /// - STATE has `bad line` if the leader hears from the node, but no other node can send it data.
+  /// - HEARTBEAT is the time since the leader last heard from the node. It is `tcp` for a live node
+  ///   whose UDP heartbeats (*pulses*) don't get through.
+  /// - SANDBOX is `unusable` if the sandbox's self-test has run, but passed at no level.
   public static Table nodes(ClusterStatus status) {
     Table table =
         new Table(
@@ -82,7 +87,8 @@ public final class ClusterText {
         : String.format(Locale.ROOT, "%.1f s", age.toMillis() / 1000.0);
   }
 
-  /// Returns a table with one row for each master, including those that can't vote yet.
+  /// Returns a table with one row for each master, including those that aren't Raft voters (have no
+  /// *seat*) yet.
   public static Table masters(ClusterStatus status) {
     Table table = new Table("NODE", "STATE", "MACHINE", "ADDRESS", ">INCARNATION", ">LAG");
     for (Member member : status.members()) {

@@ -94,6 +94,8 @@ public final class Progress implements AutoCloseable {
     return bar;
   }
 
+  /// Renders the usual line: the percentage, the bar, the bytes, the speed, the time left and the
+  /// note. If the total is unknown, only the bytes, the speed and the note are shown.
   private String render(ProgressState state) {
     long done = state.getCurrent();
     long total = state.isIndefinite() ? -1 : Math.max(state.getMax(), done);

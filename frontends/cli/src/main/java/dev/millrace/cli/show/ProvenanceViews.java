@@ -18,6 +18,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Formats the provenance of a job's result (its program, job and inputs) as text or JSON.
+///
+/// A job may reuse an earlier job's result instead of computing it. `explanation.job()` is the job
+/// that was asked about, and `explanation.computed()` is the job that did the work, which may be
+/// the same one.
 public final class ProvenanceViews {
   private ProvenanceViews() {}
 

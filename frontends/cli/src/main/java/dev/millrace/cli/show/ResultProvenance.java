@@ -26,6 +26,9 @@ public final class ResultProvenance {
     JobId job = result.producer().orElseThrow();
     Optional<OutputSourceMetadata> sourceMetadata = OutputSourceMetadata.in(result.metadata());
     if (sourceMetadata.isPresent()) {
+      // The metadata gives the index of the output's main input. In the job's list of inputs, that
+      // input is followed by its companions, such as `a.bam.bai` for `a.bam`. Their number isn't
+      // known before the job is fetched, so fetch the most there can be, and then drop the excess.
       Explanation explanation =
           jobs.explain(job, sourceMetadata.get().input(), 1 + CompanionRule.MOST_PATTERNS);
       ProgramSettings settings = explanation.computed().spec().program().settings();
@@ -36,6 +39,8 @@ public final class ResultProvenance {
       }
     }
     Explanation explanation = jobs.explain(job, maxInputs);
+    // Without the metadata, the input of an `--each` output can still be found from the output's
+    // path. That works only for a version that the job itself wrote (`isDerived`), not for a copy.
     return explanation.computed().spec().program().settings().each()
             && JobVersions.isDerived(JobVersions.resultVersionId(job), result.id())
         ? byPath(jobs.explain(job, Integer.MAX_VALUE), result).orElse(explanation)

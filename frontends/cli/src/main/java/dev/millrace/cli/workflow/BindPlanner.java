@@ -87,6 +87,8 @@ final class BindPlanner {
         .toList();
   }
 
+  /// Whether a volume only provides temporary space: an empty, writable folder at `/tmp` or
+  /// `/var/tmp`, whose source is either outside the mount or in cwltool's working folder.
   private boolean isTemporary(Volume volume) {
     Path source = volume.source();
     if (!TEMPORARY.contains(volume.target()) || !volume.writable()) {
@@ -97,6 +99,8 @@ final class BindPlanner {
         && folder.isEmptyFolder(source);
   }
 
+  /// Returns the binds for a volume whose source is outside the mount, with the exceptions for
+  /// Nextflow and Snakemake that the class comment lists.
   private List<Step.Bind> localBinds(Volume volume, ContainerRequest request) {
     List<Volume> needed = nextflowParts(volume, request);
     if (!needed.isEmpty()) {
@@ -122,12 +126,16 @@ final class BindPlanner {
     if (task.isEmpty()) {
       return List.of();
     }
+    // Nextflow links each input into the task's folder. The task needs both the path that a link
+    // names and the real path, which differ if the first leads through further links.
     List<Path> used = new ArrayList<>(List.of(folder.root()));
     for (Path link : folder.linksIn(task.get())) {
       used.add(link.resolveSibling(folder.linkTarget(link)).normalize());
       used.add(folder.resolve(link));
     }
     nextflow.taskIn(task.get()).ifPresent(found -> used.addAll(found.binFolders()));
+    // Keep the existing paths that the requested volume covers. Paths inside the mount need no bind
+    // of their own, because the whole mount is bound. Only the mount can be writable.
     return used.stream()
         .distinct()
         .filter(path -> path.startsWith(volume.target()))
@@ -166,12 +174,17 @@ final class BindPlanner {
     }
   }
 
+  /// Turns one volume into a bind. A source inside the mount maps to its stored key, and if it is
+  /// missing but not required, to an empty folder. A read-only source outside the mount is
+  /// uploaded. Anything else is refused.
+  ///
   /// @param volume a volume whose source path contains no symbolic links
   private Step.Bind bind(Volume volume) {
     Path source = volume.source();
     Optional<Entry.Kind> kind = folder.kind(source);
     if (folder.contains(source) && (kind.isPresent() || !volume.required())) {
       String key = folder.key(source);
+      // A trailing slash marks a key as a folder. The mount's own key is already in that form.
       boolean needsNoSlash =
           source.equals(folder.root()) || kind.equals(Optional.of(Entry.Kind.FILE));
       return new Step.Bind(

@@ -35,8 +35,9 @@ record ClusterSize(List<Resources> workers) {
         .orElseThrow();
   }
 
-  /// Returns the default memory for a step that declares none: its cores times the memory per core
-  /// that every worker can provide, and at least the usual task limit.
+  /// Returns the default memory for a step that declares none: its cores (at least one) times the
+  /// lowest memory per core of any worker. For example, if the workers have 2 GiB and 4 GiB per
+  /// core, a step with three cores gets 6 GiB. It is never less than the usual limit for a task.
   long defaultMemoryBytes(int milliCores) {
     long perMilliCore =
         workers.stream().mapToLong(one -> one.memoryBytes() / one.milliCores()).min().orElseThrow();

@@ -30,12 +30,20 @@ final class ContainerRequest {
   String workingDirectory = "";
 
   Optional<String> name = Optional.empty();
+
+  /// The file to which the container's ID is written (`--cidfile`).
   Optional<Path> idFile = Optional.empty();
+
   Optional<Double> cores = Optional.empty();
   Optional<Long> memoryBytes = Optional.empty();
   Optional<Integer> processes = Optional.empty();
+
+  /// Whether the container gets the caller's standard input.
   boolean readsInput;
+
+  /// Whether the image may be downloaded from its registry if it isn't stored yet.
   boolean mayPull = true;
+
   boolean removeAfterExit;
 
   ContainerRequest(String image, List<String> arguments) {

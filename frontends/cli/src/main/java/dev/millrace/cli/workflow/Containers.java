@@ -76,6 +76,7 @@ final class Containers {
     return container;
   }
 
+  /// Finds a container by its name, or by a prefix of its ID that no other container shares.
   synchronized Optional<Container> find(String nameOrId) {
     return Optional.ofNullable(byName.get(nameOrId))
         .or(() -> {

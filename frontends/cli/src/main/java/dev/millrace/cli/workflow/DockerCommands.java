@@ -71,6 +71,7 @@ final class DockerCommands {
       call.println(tool + " version " + VERSION + ", build millrace");
       return 0;
     }
+    // A command is one word, such as `ps`, or a group and a word, such as `container ls`.
     boolean grouped = words.size() > 1 && words.getFirst().matches("container|image|system");
     int length = Math.min(words.size(), grouped ? 2 : 1);
     String command = String.join(" ", words.subList(0, length));
@@ -164,6 +165,8 @@ final class DockerCommands {
         });
   }
 
+  /// Prints the details of containers or images. `--type`, or the group in `image inspect` and
+  /// `container inspect`, selects one kind. Otherwise a name is tried as a container first.
   private void inspect(String command, List<String> arguments, StandInCall call) {
     ToolOptions.Parsed parsed = QUERY.parse(arguments);
     String type =
@@ -290,7 +293,9 @@ final class DockerCommands {
     call.println(format(parsed.value("--format").orElse(plain), facts));
   }
 
-  /// Fills in the fields of a `--format` template.
+  /// Fills in the fields of a `--format` template. `{{.State.ExitCode}}` selects a value from the
+  /// nested maps, and `{{json .State}}` prints one as JSON. The template `json` prints all fields.
+  /// Fails for `table` formats, and for template features other than fields and a simple `printf`.
   static String format(String template, Map<String, Object> fields) {
     String plain = PRINTF.matcher(template).replaceAll(DockerCommands::expandPrintf);
     if (FIELD.matcher(plain).replaceAll("").contains("{{") || plain.startsWith("table")) {

@@ -80,8 +80,12 @@ final class DockerRun {
           "nodev");
 
   private static final Pattern SIZE = Pattern.compile("(\\d{1,15}(?:\\.\\d+)?) ?([kmgt]?)i?b?");
+
+  /// One CSV field. Group 1 is the content of a quoted field, and group 2 is an unquoted field.
+  /// Group 3 is the comma that follows, and is empty after the last field.
   private static final Pattern CSV_FIELD =
       Pattern.compile("\\G(?:\"((?:[^\"]|\"\")*+)\"|([^,]*))(,|\\z)");
+
   private static final double SHARES_PER_CORE = 1024;
   private static final double DEFAULT_PERIOD_MICROS = 100_000;
 
@@ -127,7 +131,8 @@ final class DockerRun {
     return request;
   }
 
-  /// Podman also accepts a JSON array of words.
+  /// Parses `--entrypoint`. It is one program, or empty to remove the image's entry point. Podman
+  /// also accepts a JSON array of words.
   private static List<String> entrypoint(String text) {
     if (text.matches("(?s)\\s*\\[.*]\\s*")) {
       return Stream.of(RecordJson.read(text.getBytes(UTF_8), String[].class))
@@ -164,6 +169,8 @@ final class DockerRun {
     }
   }
 
+  /// Applies one `--volume` value, `SOURCE:TARGET[:OPTIONS]`. A lone `TARGET` is an anonymous
+  /// volume, which becomes a temporary directory.
   private static void addVolume(ContainerRequest request, String text, Path directory) {
     String[] parts = text.split(":", -1);
     if (parts.length == 1) {
@@ -191,6 +198,9 @@ final class DockerRun {
     return !all.contains("ro");
   }
 
+  /// Applies one `--mount` value, such as `type=bind,src=/data,dst=/in,readonly`. A `tmpfs` or an
+  /// anonymous volume becomes a temporary directory, and a named volume is refused. Fields that
+  /// have no effect on a step are all stored under the empty name, which is never read.
   static void addMount(ContainerRequest request, String text, Path directory) {
     Map<String, String> fields = new HashMap<>();
     for (String field : csv(text)) {
@@ -297,6 +307,7 @@ final class DockerRun {
           if (!size.matches()) {
             throw invalidOption(option, text, "invalid size: use one such as 512m or 2g");
           }
+          // The unit is a power of 1,024: 1 for k, 2 for m, and so on.
           int power = size.group(2).isEmpty() ? 0 : "kmgt".indexOf(size.group(2)) + 1;
           return (long) Math.scalb(new BigDecimal(size.group(1)).doubleValue(), 10 * power);
         })

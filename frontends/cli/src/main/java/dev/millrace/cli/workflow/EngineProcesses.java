@@ -11,9 +11,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Stops an engine and every process that it has started. A process whose parent has exited is no
-/// longer a descendant, so processes are also recognized by the run's environment variable.
-/// Thread-safe.
+/// Stops a workflow engine, such as Nextflow, and every process that it has started. A process
+/// whose parent has exited is no longer a descendant of the engine. Processes are therefore also
+/// recognized by an environment variable that they inherit, which holds the ID of this `millrace
+/// workflow` run. Thread-safe.
 final class EngineProcesses {
   /// The time between SIGTERM and SIGKILL, as for `docker stop`.
   private static final Duration GRACE = Duration.ofSeconds(10);
@@ -29,9 +30,10 @@ final class EngineProcesses {
     this.marker = "\0" + EngineSetup.RUN_VARIABLE + "=" + run + "\0";
   }
 
-  /// Asks the engine to exit.
+  /// Asks the engine to exit by sending it SIGTERM. No signal is sent after Ctrl-C in the
+  /// foreground, because the terminal has then already sent SIGINT to the engine too.
   ///
-  /// @param byInterrupt whether this process got SIGINT, which a terminal also sends to the engine
+  /// @param byInterrupt whether this process got SIGINT
   void askEngineToExit(boolean byInterrupt) {
     engine.descendants().forEach(descendants::add);
     if (!byInterrupt || !isInForeground()) {
@@ -64,7 +66,9 @@ final class EngineProcesses {
         .toList();
   }
 
-  /// Compares this process's group with its terminal's. See `proc_pid_stat(5)` for the fields.
+  /// Whether this process is in its terminal's foreground process group. After the command name in
+  /// `stat`, index 2 is the process's group and index 5 is the foreground group. See
+  /// `proc_pid_stat(5)`.
   private static boolean isInForeground() {
     String stat = read(ProcessHandle.current(), "stat");
     String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);

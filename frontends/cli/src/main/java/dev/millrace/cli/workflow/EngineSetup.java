@@ -14,6 +14,10 @@ import java.util.Optional;
 /// the engine use containers, and size its work by the cluster instead of this PC. The variables of
 /// all supported engines are always set, so they also reach an engine that a script starts. The
 /// user's own settings take precedence.
+///
+/// The engine works in a stored folder that is mounted on this PC (the *mount*), and each container
+/// that it starts runs as a job (a *step*). The helper files written here go into the run's private
+/// folder, next to the *stand-ins*: the scripts that replace `docker` and similar tools.
 final class EngineSetup {
   /// The variable that holds the run's ID.
   static final String RUN_VARIABLE = "MILLRACE_WORKFLOW_RUN";
@@ -56,8 +60,13 @@ final class EngineSetup {
     all.put("MILLRACE_WORKFLOW_CORES", Integer.toString(cores));
     all.put("MILLRACE_WORKFLOW_MEMORY", Long.toString(memoryBytes));
     run.defaultImage().ifPresent(image -> all.put("MILLRACE_DEFAULT_IMAGE", image));
+    // Python imports this hook when it starts. It makes cwltool and miniwdl see the cluster's cores
+    // and memory instead of this PC's.
     Path hook = standIns.write("python/sitecustomize.py", StandIns.resource("sitecustomize.py"));
     all.merge("PYTHONPATH", hook.resolveSibling("").toString(), (old, first) -> first + ":" + old);
+    // Bash reads the file in `BASH_ENV` before it runs a Snakemake rule. This one first runs the
+    // user's own `BASH_ENV` file, if any. It then sends a rule without an image to the default
+    // image, or reports that the rule runs on this PC.
     String ownStartup =
         "[[ ! -f %1$s ]] || . %1$s\n"
             .formatted(ShellWords.quoted(all.getOrDefault("BASH_ENV", "")));
@@ -69,9 +78,9 @@ final class EngineSetup {
     return all;
   }
 
-  /// The variables that a step gets unless its image or its engine sets them. Concurrent steps of
-  /// these engines share the pipeline's folder, where they would conflict over the same cache
-  /// files. Snakemake even makes that folder their home directory.
+  /// The variables that a step gets unless its image or its engine sets them. They keep cache files
+  /// out of the pipeline's folder. Concurrent steps of Nextflow and Snakemake share that folder, so
+  /// they would conflict over those files. Snakemake even makes it the steps' home directory.
   static Map<String, String> stepDefaults(RunSettings.Engine engine) {
     return switch (engine) {
       case NEXTFLOW -> Map.of("PYTHONDONTWRITEBYTECODE", "1");

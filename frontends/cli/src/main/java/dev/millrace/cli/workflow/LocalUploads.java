@@ -42,13 +42,16 @@ final class LocalUploads {
 
   private record Upload(String key, long timeMillis) {}
 
-  /// A file, link or folder as it was when its bind was scanned.
+  /// A file, link or folder as it was when the source of an upload was scanned.
   private record Item(Path path, boolean folder, long sizeBytes, FileAttributes attributes) {}
 
   private final dev.millrace.client.Files store;
   private final String prefix;
   private final Clock clock;
   private final AtomicLong uploads = new AtomicLong();
+
+  /// The earlier uploads, by the scan of their source. Any change to a name, size, time or mode
+  /// gives a different scan, and so causes a new upload.
   private final Map<List<Item>, Upload> sent = new ConcurrentHashMap<>();
 
   LocalUploads(dev.millrace.client.Files store, String run, Clock clock) {
@@ -57,8 +60,8 @@ final class LocalUploads {
     this.prefix = "workflows/" + run + "/";
   }
 
-  /// Uploads a file or folder that doesn't contain the mount, and returns its key or prefix in
-  /// [BucketName#INPUTS].
+  /// Uploads a file or folder, and returns its key or prefix in [BucketName#INPUTS]. The source
+  /// must not contain the mounted workflow folder, which this process serves and must never read.
   ///
   /// @throws MillraceException TOO_LARGE
   String upload(Path source) {

@@ -24,6 +24,8 @@ final class NextflowTasks {
       Pattern.compile(
           "(?s)\\nnxf_launch\\(\\) \\{\\n[^\\n]*\\b(docker|podman|singularity|apptainer) ");
   private static final Pattern PATH = Pattern.compile("(?m)^export PATH=\"(.*)\"$");
+
+  /// A line such as `ln -s /data/my\ file name`. Group 1 is the input's path, with its escapes.
   private static final Pattern INPUT = Pattern.compile("(?m)^ +ln -s (/(?:[^\\\\\\s]++|\\\\.)++) ");
 
   /// One task.
@@ -61,7 +63,7 @@ final class NextflowTasks {
     }
   }
 
-  /// The task that has asked for a container, unless another engine did.
+  /// The Nextflow task that made a container request, or empty if another engine made it.
   Optional<Task> of(ContainerRequest request) {
     return Optional.ofNullable(request.variables.get(FOLDER_VARIABLE))
         .filter(path -> path.startsWith("/"))

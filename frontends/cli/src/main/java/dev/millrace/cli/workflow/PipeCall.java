@@ -27,6 +27,16 @@ import java.util.concurrent.CompletableFuture;
 /// pipes, and its arguments and environment are read from `/proc`. An instance is used by one
 /// thread.
 ///
+/// The stand-in creates four pipes that are named after its process ID. A call goes as follows:
+///
+/// 1. The stand-in opens the pipes, and writes a byte to `.alive`. That pipe stays open until the
+///    stand-in exits or is killed.
+/// 2. This class writes a mode line to `.out`, which tells the stand-in whether to copy its
+///    standard input to `.in`.
+/// 3. The stand-in copies the rest of `.out`, and `.err`, to its own standard output and error.
+/// 4. [#finish] writes the ordinary file `.status`, and closes the output pipes. The stand-in reads
+///    its exit status from that file, along with the byte count from [#skipOutput].
+///
 /// No method can block on a stand-in that was killed: each pipe is first opened for both reading
 /// and writing, which never waits, and only then in the direction that is needed.
 final class PipeCall implements StandInCall, AutoCloseable {
@@ -64,6 +74,8 @@ final class PipeCall implements StandInCall, AutoCloseable {
   void connect() throws IOException {
     InputStream alive = reader(open(".alive", READ));
     in = reader(open(".in", READ));
+    // Hold both ends of the output pipes open until the byte on `.alive` shows that the stand-in
+    // has opened them too.
     try (var _ = FileChannel.open(file(".out"), READ, WRITE);
         var _ = FileChannel.open(file(".err"), READ, WRITE)) {
       out = writer(open(".out", WRITE));

@@ -50,6 +50,8 @@ final class SingularityCommands {
       Pattern.compile(
           "PATH|HOME|PWD|OLDPWD|SHLVL|_|LD_LIBRARY_PATH|TMPDIR|TMP|TEMP|TEMPDIR|(SINGULARITY|APPTAINER)(ENV)?_.*");
 
+  /// `[export] NAME=VALUE`, where the value needs no evaluation by a shell: it is in single quotes,
+  /// or has no expansions, escapes or operators. Group 1 is `NAME=`, and group 2 the value.
   private static final Pattern ASSIGNMENT =
       Pattern.compile(
           "(?:export +)?([A-Za-z_]\\w*=)('[^']*'|\"[^\"$`\\\\]*\"|[^\\s'\"$`\\\\;&|<>()~]*)\\s*");
@@ -126,6 +128,8 @@ final class SingularityCommands {
             .formatted(Text.printable(image)));
   }
 
+  /// Returns the image reference for the image argument of `exec` or `run`, which is either a
+  /// `docker://` reference or the path of a placeholder file from `pull`.
   private String reference(String image, Path directory) {
     if (image.startsWith(SCHEME)) {
       // The default image may be the name of a stored image, which is looked up without a scheme.
@@ -182,6 +186,7 @@ final class SingularityCommands {
             }
           });
     }
+    // `SINGULARITYENV_X` and `APPTAINERENV_X` set `X`, even with a clean environment.
     for (String prefix : PREFIXES) {
       call.variables()
           .forEach((name, value) -> {
@@ -228,6 +233,9 @@ final class SingularityCommands {
     }
   }
 
+  /// Adds the default and the requested binds, and sets the working directory. That is the first of
+  /// these that applies: `--pwd`; the caller's directory, if it is in the workflow's folder and no
+  /// option such as `--contain` turns the default binds off; the target of `--home`.
   private void addVolumes(ContainerRequest request, ToolOptions.Parsed parsed, StandInCall call) {
     Path directory = call.workingDirectory();
     boolean contained =

@@ -40,8 +40,14 @@ final class StandIns implements AutoCloseable {
   private static final int MAX_CALLS = 2048;
 
   private final Path folder;
+
+  /// Runs `guard.sh`, which starts its cleanup when its standard input closes. That happens in
+  /// [#close], or when this process dies.
   private final Process guard;
+
+  /// The named pipe to which each stand-in writes its process ID, on one line, to announce a call.
   private final FileChannel requests;
+
   private final Semaphore permits = new Semaphore(MAX_CALLS);
 
   /// @param folder the private folder, which must not exist yet

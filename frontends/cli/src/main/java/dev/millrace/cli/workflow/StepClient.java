@@ -68,6 +68,8 @@ final class StepClient {
     });
   }
 
+  /// Finds a job of this run that matches `step`, and claims it by adding it to `submitted`. A job
+  /// that is already in that set belongs to another, identical step, and is skipped.
   private Optional<JobId> findAlreadyAccepted(Step step) {
     return steps
         .ofRun(step.run())

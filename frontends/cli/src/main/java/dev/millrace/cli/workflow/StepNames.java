@@ -24,6 +24,8 @@ final class StepNames {
             .orElseGet(() -> command(request)));
   }
 
+  /// Returns the name of a miniwdl task. It comes from the parent of the task's work folder, which
+  /// is named `call-NAME` or `20250101_120000_NAME`.
   private static Optional<String> miniwdlCall(ContainerRequest request) {
     return request.volumes.stream()
         .filter(volume -> volume.target().equals(MINIWDL_FOLDER))

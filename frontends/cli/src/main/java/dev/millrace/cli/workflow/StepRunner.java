@@ -274,6 +274,9 @@ final class StepRunner {
         || request.workingDirectory.equals(StepNames.MINIWDL_FOLDER);
   }
 
+  /// Waits for a step's job, passes on its output, and returns the container's exit status.
+  /// Stopping the container cancels the job. If standard output is redirected to a file in the
+  /// mount, `deliver` handles the output at the end. Otherwise it is copied to the stand-in.
   private int await(JobId id, Container container, StandInCall call) {
     standIns.jobStarted(id);
     var cancellation = container.stopRequest().thenRun(() -> steps.cancel(id));
@@ -305,6 +308,8 @@ final class StepRunner {
     throw JobText.failure(job);
   }
 
+  /// Makes a step's changes visible in the mount. A key that isn't below the mounted folder is
+  /// mapped to the empty path, which refreshes the whole mount.
   private void refresh(List<String> changedKeys) {
     String prefix = folder.stored().path();
     folder

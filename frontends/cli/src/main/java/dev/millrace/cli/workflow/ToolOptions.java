@@ -99,6 +99,8 @@ final class ToolOptions {
     return parsed;
   }
 
+  /// Parses a word of one-letter options. The first option that takes a value uses the rest of the
+  /// word, or else the next word: both `-im2g` and `-im 2g` mean `-i -m 2g`.
   private void addShort(Parsed parsed, String word, Deque<String> rest) {
     for (int i = 1; i < word.length(); i++) {
       String name = "-" + word.charAt(i);

@@ -259,6 +259,8 @@ public final class WorkflowCommand implements Command {
           "%s is already mounted, probably by another run: wait for it to end, or add %s"
               .formatted(WorkflowFolder.shown(point.path()), MOUNT_POINT));
     }
+    // Files in the default mount point were written to the local disk while nothing was mounted.
+    // Move them aside, so that the mount point is empty and nothing is lost.
     if (chosen.isEmpty() && Files.isDirectory(point.path())) {
       try (Stream<Path> inside = Files.list(point.path())) {
         if (inside.findAny().isPresent()) {
@@ -272,6 +274,8 @@ public final class WorkflowCommand implements Command {
     return point;
   }
 
+  /// The command that a guard process runs to cancel the run's jobs if this process crashes. It is
+  /// empty if the path of the `millrace` launcher is unknown.
   private static List<String> cancelCommand(Session session) {
     return session
         .variable("MILLRACE_LAUNCHER")

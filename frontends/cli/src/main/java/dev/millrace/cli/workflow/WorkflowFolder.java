@@ -26,6 +26,9 @@ import java.util.Optional;
 /// `millrace workflow` has mounted. Paths inside the mount are served directly from `tree`, without
 /// going through the kernel. Thread-safe.
 ///
+/// A parameter named `real` is an absolute path whose symbolic links have been followed, as
+/// [#resolve] does.
+///
 /// @param root the mount point, without symbolic links
 /// @param stored the folder that is mounted there
 record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
@@ -52,6 +55,8 @@ record WorkflowFolder(Path root, ObjectName stored, BucketTree tree) {
 
   /// Follows all symbolic links in an absolute path, as far as it exists.
   Path resolve(Path path) {
+    // Walk the path one name at a time. `at` is the resolved part, and `rest` holds the names that
+    // are left. At a link, the names of its target are put in front of `rest`.
     Deque<Path> rest = new ArrayDeque<>();
     path.forEach(rest::add);
     Path at = Path.of("/");

@@ -29,8 +29,8 @@ final class WorkflowRun {
   /// How many steps that run on this PC are announced. Further ones are only counted.
   private static final int MAX_NOTICES = 3;
 
-  /// Starts the engine through a shell that changes into the mount, because this process must not
-  /// access the mount itself.
+  /// Starts the engine through a shell that changes into the mount. This process serves the mount,
+  /// so it must not access it: if it were killed during such a call, it could not exit.
   private static final List<String> LAUNCHER =
       List.of("/bin/sh", "-c", "cd \"$1\" && shift && exec \"$@\"", "millrace");
 
@@ -80,6 +80,7 @@ final class WorkflowRun {
     var processes = new EngineProcesses(engine, run.id());
     Runnable terminate = () -> interrupt(processes, Containers.TERMINATED);
     var interrupts = session.terminal().interrupts();
+    // The first signal of each kind goes to `interrupt`. A repeated signal kills the engine.
     try (var _ = interrupts.interceptNextCtrlC(() -> interrupt(processes, INTERRUPTED));
         var _ = interrupts.interceptNextTermination(terminate);
         var _ = interrupts.on(() -> kill(processes))) {
