@@ -49,20 +49,20 @@ final class EnvironmentUpload implements AutoCloseable {
       Optional<ObjectInfo> before,
       Precondition condition) {
     String etag = Text.hex(md5.digest());
-    Optional<ImageInfo> known =
+    Optional<ImageInfo> storedImage =
         before
             .flatMap(it -> ImageInfo.in(it.metadata()))
             .filter(it -> it.id().equals(image.map(ImageInfo::id).orElse("")));
     Optional<ImageInfo> merged =
-        image.map(now ->
-            known.isEmpty()
-                ? now
-                : hasAllNamesOf(known.get(), now)
-                    ? known.get()
-                    : now.alsoKnownAs(known.get().digests(), known.get().references()));
+        image.map(addedImage ->
+            storedImage.isEmpty()
+                ? addedImage
+                : hasAllNamesOf(storedImage.get(), addedImage)
+                    ? storedImage.get()
+                    : addedImage.alsoKnownAs(storedImage.get().digests(), storedImage.get().references()));
     if (before.isPresent()
         && before.get().etag().equals(etag)
-        && merged.equals(known)
+        && merged.equals(storedImage)
         && !session.files().isLost(before.get().ref())) {
       return before.get();
     }
@@ -78,9 +78,9 @@ final class EnvironmentUpload implements AutoCloseable {
     }
   }
 
-  private static boolean hasAllNamesOf(ImageInfo known, ImageInfo added) {
-    return known.digests().containsAll(added.digests())
-        && known.references().containsAll(added.references());
+  private static boolean hasAllNamesOf(ImageInfo storedImage, ImageInfo added) {
+    return storedImage.digests().containsAll(added.digests())
+        && storedImage.references().containsAll(added.references());
   }
 
   @Override

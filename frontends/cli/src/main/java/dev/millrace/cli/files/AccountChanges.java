@@ -317,12 +317,12 @@ final class AccountChanges {
     while (end < authors.size() && authors.get(end).equals(Optional.of(user))) {
       end++;
     }
-    Optional<Listed> before = history.stream().skip(end).findFirst();
+    Optional<Listed> beforeUsersRun = history.stream().skip(end).findFirst();
     int newest = first == 0 ? end : 0;
-    Optional<Listed> result = history.stream().skip(newest).findFirst();
+    Optional<Listed> currentAfterUndo = history.stream().skip(newest).findFirst();
     List<VersionId> missingVersions = destroyed.remove(history.getFirst().key());
     if (missingVersions != null
-        && destroyedOthersWork(missingVersions, result.map(Listed::version))) {
+        && destroyedOthersWork(missingVersions, currentAfterUndo.map(Listed::version))) {
       return Undo.refused(destroyedMessage());
     }
     Optional<HistoryGap> gap =
@@ -339,7 +339,7 @@ final class AccountChanges {
     Listed current = history.getFirst();
     if (first > 0) {
       boolean undone =
-          before
+          beforeUsersRun
               .filter(it -> !it.deleteMarker())
               .map(it -> RestorePlanner.isSameFile(files, selected, current, it))
               .orElse(current.deleteMarker());

@@ -173,9 +173,9 @@ public final class DiskUseCommand implements Command {
         String key = listed.key().value();
         if (!totalOnly) {
           close(name, open, key);
-          int depth =
+          int searchFrom =
               open.isEmpty() ? subfolderStart(selection, key) : open.getLast().prefix.length();
-          for (int slash = key.indexOf('/', depth);
+          for (int slash = key.indexOf('/', searchFrom);
               slash >= 0;
               slash = key.indexOf('/', slash + 1)) {
             open.addLast(new Open(key.substring(0, slash + 1)));

@@ -62,7 +62,7 @@ public final class EraseCommand implements Command {
           "erasing can't be undone, and there is no terminal to confirm it: preview it with --dry-run, then add --yes");
     }
     Erasure erasure =
-        call(
+        eraseAndPrint(
             session,
             new Erase(
                 target,
@@ -74,7 +74,7 @@ public final class EraseCommand implements Command {
     if (needsConfirmation) {
       confirm(session);
       erasure =
-          call(
+          eraseAndPrint(
               session,
               new Erase(
                   target,
@@ -102,7 +102,7 @@ public final class EraseCommand implements Command {
     return new KeyScope(name.bucket(), name.path());
   }
 
-  private static Erasure call(Session session, Erase request) {
+  private static Erasure eraseAndPrint(Session session, Erase request) {
     Erasure erasure = session.millrace().erase(request, session.stop()::check);
     if (session.json()) {
       session.printJson(RecordJson.fields(erasure));

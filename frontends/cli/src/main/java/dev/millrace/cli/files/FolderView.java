@@ -25,7 +25,7 @@ final class FolderView extends LookaheadIterator<Item> {
   private final KeySelection selection;
   private final boolean allVersions;
   private final Deque<Iterator<Item>> parts;
-  private String lastName = "";
+  private String lastFolderName = "";
 
   private FolderView(SelectedObjects selected, List<Iterator<Item>> parts) {
     this.selection = selected.selection();
@@ -111,8 +111,8 @@ final class FolderView extends LookaheadIterator<Item> {
         continue;
       }
       if (item.listed().isEmpty()) {
-        boolean repeated = item.name().equals(lastName);
-        lastName = item.name();
+        boolean repeated = item.name().equals(lastFolderName);
+        lastFolderName = item.name();
         if (!repeated && selection.selectsFolder(item.name())) {
           return item;
         }

@@ -41,13 +41,13 @@ final class KnownDrives {
     if (recorded == null) {
       recorded = read();
     }
-    String current = recorded.isEmpty() ? "" : drives.driveOf(folder);
-    if (current.isEmpty()) {
+    String currentDrive = recorded.isEmpty() ? "" : drives.driveOf(folder);
+    if (currentDrive.isEmpty()) {
       return Optional.empty();
     }
     String path = PathNames.shown(realPath(folder.toAbsolutePath()));
     return recorded.stream()
-        .filter(mountPoint -> isWithin(path, mountPoint) && !isWithin(current, mountPoint))
+        .filter(mountPoint -> isWithin(path, mountPoint) && !isWithin(currentDrive, mountPoint))
         .findFirst();
   }
 

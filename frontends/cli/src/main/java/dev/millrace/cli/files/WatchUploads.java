@@ -213,7 +213,7 @@ final class WatchUploads {
         .forEach(created -> {
           if (history
               .property("bucket")
-              .filter(historyEntry -> !historyEntry.equals(created))
+              .filter(recorded -> !recorded.equals(created))
               .isPresent()) {
             history.clear();
             files.compareAllAgain();
