@@ -22,6 +22,7 @@ public final class Timestamps {
             case LocalDateTime local -> local.atZone(zone).toInstant();
             case TemporalAccessor other -> Instant.from(other);
           };
+      // Reject a time that overflows when it is converted to milliseconds.
       var _ = moment.toEpochMilli();
       return moment;
     } catch (DateTimeException | ArithmeticException e) {

@@ -18,8 +18,9 @@ public final class UsageException extends RuntimeException {
     this.complete = complete;
   }
 
-  /// Returns a usage error for the arguments of a program. The message is printed unchanged, and
-  /// has the form `what: why: what to do`.
+  /// Returns a usage error whose message is printed unchanged, without a pointer to the command's
+  /// help page. Use it where that page wouldn't help, as for the options of a program that a job
+  /// runs. The message has the form `what: why: what to do`.
   public static UsageException ofProgram(String message) {
     return new UsageException(message, true);
   }

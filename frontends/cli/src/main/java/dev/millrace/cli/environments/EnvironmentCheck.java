@@ -76,6 +76,7 @@ final class EnvironmentCheck {
   /// Rejects an entry that `tar` would fail to unpack on a worker, so that a broken archive never
   /// replaces a working version.
   private void requireUnpackable(String name, TarArchiveEntry entry) {
+    // An entry lies outside if its path has a `..` segment, or passes through an escaping link.
     boolean outside = ("/" + name + "/").contains("/../");
     for (int end = name.indexOf('/'); end >= 0; end = name.indexOf('/', end + 1)) {
       outside |= escapingLinks.contains(name.substring(0, end));
@@ -87,6 +88,7 @@ final class EnvironmentCheck {
               + (outside ? "' points outside the environment" : "' is a device")
               + ": specify the environment's folder, or pack it with conda-pack");
     }
+    // A link may escape if its target is absolute or has a `..` segment.
     if (entry.isSymbolicLink() && entry.getLinkName().matches("(?s)/.*|(.*/)?\\.\\.(/.*)?")) {
       escapingLinks.add(name);
     }
@@ -128,6 +130,7 @@ final class EnvironmentCheck {
         .findFirst();
   }
 
+  /// Rejects the environment if none of the files passed to [#add] was in `bin/`.
   void finish() {
     if (!hasPrograms) {
       throw refused(

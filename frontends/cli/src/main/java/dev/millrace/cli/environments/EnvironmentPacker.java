@@ -36,7 +36,11 @@ final class EnvironmentPacker {
   private static final int PERMISSIONS = 0777;
 
   private final Path root;
+
+  /// The absolute paths at which the environment's programs expect to find it. They are written to
+  /// a file in the archive.
   private final List<Path> prefixes;
+
   private final EnvironmentCheck check;
   private final Session session;
   private final List<String> linksLeadingOutside = new ArrayList<>();
@@ -64,7 +68,9 @@ final class EnvironmentPacker {
           "it is in a system folder, where it can't be mounted in the sandbox: create it in another folder, or pack it with conda-pack");
     }
     if (!Files.isDirectory(root.resolve("bin")) && !Files.isDirectory(root.resolve("conda-meta"))) {
-      check.finish(); // Fail early, rather than after reading a whole folder of data.
+      // This isn't an environment, so fail before reading a whole folder of data. The check has
+      // seen no files yet, so it throws its "no programs" error.
+      check.finish();
     }
     try (var tar = new TarArchiveOutputStream(Compression.gzip(sink), UTF_8.name());
         Stream<Path> walk = Files.walk(root);

@@ -40,9 +40,12 @@ final class EnvironmentUpload implements AutoCloseable {
     return new DigestOutputStream(archive.output(), md5);
   }
 
-  /// Stores the archive. An image that is added again keeps its earlier references and digests.
+  /// Stores the archive. If the current version is the same container image, its references (such
+  /// as `debian:12`) and digests are merged with the new ones.
   ///
-  /// @param before the current version, which is returned if nothing has changed
+  /// @param image the image's identity, or empty if the archive isn't a container image
+  /// @param before the current version. It is returned, and nothing is stored, if it has the same
+  ///   bytes, already lists all of the references and digests, and is still readable
   ObjectInfo store(
       ObjectRef name,
       Optional<ImageInfo> image,
@@ -59,7 +62,8 @@ final class EnvironmentUpload implements AutoCloseable {
                 ? addedImage
                 : hasAllNamesOf(storedImage.get(), addedImage)
                     ? storedImage.get()
-                    : addedImage.alsoKnownAs(storedImage.get().digests(), storedImage.get().references()));
+                    : addedImage.alsoKnownAs(
+                        storedImage.get().digests(), storedImage.get().references()));
     if (before.isPresent()
         && before.get().etag().equals(etag)
         && merged.equals(storedImage)

@@ -180,7 +180,8 @@ public final class EnvironmentsCommand implements Command {
       Files.copy(path, archive);
     } else {
       Path file = path.toRealPath();
-      // A sandbox has this path too, in the working folder of the command. So it is a hidden one.
+      // The sandbox also exposes an environment at the path where it was built, so this folder will
+      // appear in the command's own `/tmp`. The leading dot hides it there.
       // house: micromamba writes packages there, and no stored bytes
       Path work = Files.createTempDirectory(EncryptedTempFile.systemFolder(), ".millrace-");
       try {
@@ -216,6 +217,8 @@ public final class EnvironmentsCommand implements Command {
           String name = item.name().substring(folder.path().length());
           if (!item.name().endsWith("/")) {
             Listed file = item.listed().orElseThrow();
+            // Show the name that other commands accept: a plain name for a file directly in the
+            // caller's own folder, and otherwise BUCKET/KEY.
             rows.add(
                 new Row(
                     word.isEmpty() && !name.contains("/")

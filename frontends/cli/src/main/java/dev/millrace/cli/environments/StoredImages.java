@@ -31,10 +31,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/// Finds images among the caller's own environments by their references, and pulls missing ones.
+/// Finds a container image by a reference such as `debian:12`, and pulls it if it is missing.
+/// Images are kept as *environments*: archives in the caller's own folder in the store.
 ///
-/// Thread-safe. An instance always gives the same result for the same word, so all steps of a
-/// workflow use one version even if the image is updated meanwhile.
+/// Thread-safe. Once an instance has resolved a name, it always returns the same image for that
+/// name, so all steps of a workflow use one version even if the image is updated meanwhile.
 public final class StoredImages {
   private static final int MAX_NAME_CHARS = 100;
   private static final int HASH_CHARS = 12;
@@ -56,8 +57,13 @@ public final class StoredImages {
 
   private final Session session;
   private final Files files;
+
+  /// The first image that was returned for each name.
   private final Map<String, Image> pinned = new ConcurrentHashMap<>();
+
+  /// A cache of [#stat] results for the listed versions.
   private final Map<ObjectRef, Optional<ObjectInfo>> versions = new ConcurrentHashMap<>();
+
   private final Map<ImageReference, CompletableFuture<Image>> pulls = new ConcurrentHashMap<>();
 
   public StoredImages(Session session) {
@@ -110,6 +116,8 @@ public final class StoredImages {
     return pinned.computeIfAbsent(word, _ -> image);
   }
 
+  /// Finds an image's file. Unless `word` is an `mr://` name, the newest image with that ID or
+  /// reference is preferred, and otherwise the environment with that name is used.
   private Optional<ObjectInfo> search(String word) {
     if (word.startsWith(ObjectName.SCHEME)) {
       return stat(files, EnvironmentNames.resolve(word, session)).filter(isImageWhere(_ -> true));

@@ -50,6 +50,7 @@ final class AccountChanges {
   /// the catalog's.
   private static final Duration CLOCK_MARGIN = Duration.ofMinutes(15);
 
+  /// Matches `BUCKET/KEY@VERSION`, which is how an audit entry identifies a version.
   private static final Pattern VERSION =
       Pattern.compile("(?s)([^/]+)/(.+)@([0-9a-f]{32})(?: bypassing governance)?");
 
@@ -76,6 +77,8 @@ final class AccountChanges {
   private final SelectedObjects selected;
   private final String user;
   private final long sinceMillis;
+
+  /// The account that created each version, by version ID.
   private final Map<VersionId, String> writers = new HashMap<>();
 
   /// The account behind each deletion, by version ID. For a delete, the log gives the ID of the
@@ -86,8 +89,12 @@ final class AccountChanges {
   /// The versions that the account wrote after the requested time.
   private final Set<VersionId> writesByUser = new HashSet<>();
 
+  /// The versions that any account has copied, moved or restored.
   private final Set<VersionId> copySources = new HashSet<>();
+
   private final Map<JobId, String> jobOwners = new HashMap<>();
+
+  /// The versions and delete markers that the account destroyed after the requested time.
   private final Map<ObjectKey, List<VersionId>> destroyed = new LinkedHashMap<>();
 
   /// The versions that any account wrote to each key after the requested time.
@@ -196,6 +203,8 @@ final class AccountChanges {
         });
   }
 
+  /// Parses the version ID from an audit entry's `BUCKET/KEY@VERSION`. Returns empty for a file
+  /// outside the selection, unless `includeUnselectedNames` is set.
   private Optional<VersionId> id(String text) {
     Matcher name = VERSION.matcher(text);
     return includeUnselectedNames && name.matches()
@@ -312,12 +321,16 @@ final class AccountChanges {
         && history.get(authors.size()).storedMillis() > sinceMillis) {
       authors.add(author(history, authors.size()));
     }
+    // The account's newest unbroken run of changes covers the indexes from `first` up to, but not
+    // including, `end`. For `bob, eve, eve, bob`, `first` is 1 and `end` is 3. If the account has
+    // changed nothing, `first` is -1.
     int first = authors.indexOf(Optional.of(user));
     int end = Math.max(0, first);
     while (end < authors.size() && authors.get(end).equals(Optional.of(user))) {
       end++;
     }
     Optional<Listed> beforeUsersRun = history.stream().skip(end).findFirst();
+    // The number of entries to undo. The run is undone only if nobody has changed the file since.
     int newest = first == 0 ? end : 0;
     Optional<Listed> currentAfterUndo = history.stream().skip(newest).findFirst();
     List<VersionId> missingVersions = destroyed.remove(history.getFirst().key());
@@ -325,6 +338,8 @@ final class AccountChanges {
         && destroyedOthersWork(missingVersions, currentAfterUndo.map(Listed::version))) {
       return Undo.refused(destroyedMessage());
     }
+    // A gap directly before an undone entry may have held the version to restore. That is so if the
+    // gap covers the requested time, or is later and may have held another account's version.
     Optional<HistoryGap> gap =
         history.stream()
             .limit(newest)
@@ -338,6 +353,7 @@ final class AccountChanges {
     }
     Listed current = history.getFirst();
     if (first > 0) {
+      // Someone else changed the file last. Check whether they have already undone the run.
       boolean undone =
           beforeUsersRun
               .filter(it -> !it.deleteMarker())
@@ -400,6 +416,8 @@ final class AccountChanges {
   /// current. If there is no survivor, a version of any age counts.
   private boolean destroyedOthersWork(
       List<VersionId> missingVersions, Optional<VersionId> survivor) {
+    // The second filter drops the account's own delete markers. `deleters` also lists the versions
+    // that it moved away, but those have content, and are recognised as the sources of copies.
     return missingVersions.stream()
         .filter(id -> !writesByUser.contains(id))
         .filter(id -> !user.equals(deleters.get(id)) || copySources.contains(id))

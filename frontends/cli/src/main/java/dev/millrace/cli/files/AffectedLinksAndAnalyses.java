@@ -25,9 +25,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Tracks the *uses* of the files that a command removes, moves or restores: the share links and
-/// analyses that refer to them. It records the uses before the change, so that it can warn about or
-/// update them afterwards.
+/// Tracks the *uses* of the files that a command removes, moves or restores: the share links that
+/// point to them and, for recordings of vital signs, their analyses. It records the uses before the
+/// change, so that it can warn about or update them afterwards. Uses are looked up by *scope*,
+/// which is a single key or a whole folder.
 final class AffectedLinksAndAnalyses {
   private final Session session;
   private final List<KeyScope> scopes;
@@ -50,6 +51,7 @@ final class AffectedLinksAndAnalyses {
   /// Returns the scopes that a name may select: its key, the folder with that name, or the folder
   /// in which its wildcards begin.
   static List<KeyScope> scopes(ObjectName name, boolean recursive) {
+    // Cut off the first segment that has a wildcard, and the rest: `a/b*/c` becomes `a/`.
     String path = name.path().replaceFirst("(?s)[^/]*[*?].*", "");
     var scope = new KeyScope(name.bucket(), path);
     return recursive && !scope.folder() && path.getBytes(UTF_8).length < Limits.KEY_BYTES
@@ -83,6 +85,8 @@ final class AffectedLinksAndAnalyses {
           new ListRequest(
               scope.bucket(), scope.path(), "", true, Optional.empty(), Limits.PAGE_ENTRIES);
       List<Listed> entries = session.files().list(request).entries();
+      // Each key's entries are listed newest first. Look for a current delete marker that is
+      // followed by at least two more entries for the same key.
       for (int i = 2; i < entries.size(); i++) {
         Listed newest = entries.get(i - 2);
         if (newest.current()
@@ -118,6 +122,7 @@ final class AffectedLinksAndAnalyses {
     warnAboutLinks();
     warnAboutVersionsLeft();
     for (KeyScope from : before.keySet()) {
+      // A folder counts as moved if a made-up file inside it would have been selected.
       if (selection.selects(from.path() + (from.folder() ? "x" : ""))) {
         // A caller may have permissions on the files but not on their folder.
         Failures.tolerating(

@@ -166,6 +166,8 @@ public final class DiskUseCommand implements Command {
         throw selected.emptySelectionError(files);
       }
       Open root = new Open(name.path());
+      // The subfolders that contain the current key, outermost first, such as `a/` and `a/b/` for
+      // `a/b/c`. Keys are sorted, so a folder is complete as soon as a key lies outside it.
       Deque<Open> open = new ArrayDeque<>();
       while (listing.hasNext()) {
         session.stop().check();
@@ -173,6 +175,7 @@ public final class DiskUseCommand implements Command {
         String key = listed.key().value();
         if (!totalOnly) {
           close(name, open, key);
+          // Start a total for each of the key's folders that doesn't have one yet.
           int searchFrom =
               open.isEmpty() ? subfolderStart(selection, key) : open.getLast().prefix.length();
           for (int slash = key.indexOf('/', searchFrom);
@@ -221,6 +224,8 @@ public final class DiskUseCommand implements Command {
       folder.count++;
     }
 
+    /// Prints and removes the open folders that don't contain `key`, innermost first. An empty key
+    /// means that the listing has ended, and completes them all.
     private void close(ObjectName name, Deque<Open> open, String key) {
       while (!open.isEmpty() && (key.isEmpty() || !key.startsWith(open.getLast().prefix))) {
         line(name, open.removeLast());

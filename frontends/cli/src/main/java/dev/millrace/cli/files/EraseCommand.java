@@ -27,6 +27,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Permanently erases files, together with everything that Millrace has derived from them.
+///
+/// The node sorts what it finds into three groups: items derived only from the named files (`OWN`),
+/// items also derived from other files (`MIXED`), and items that may be related (`POSSIBLE`). Only
+/// the first group is erased by default. `--mixed` adds the second, and `--all` adds both.
 public final class EraseCommand implements Command {
   @Override
   public void define(Syntax syntax) {
@@ -61,6 +65,7 @@ public final class EraseCommand implements Command {
       throw new UsageException(
           "erasing can't be undone, and there is no terminal to confirm it: preview it with --dry-run, then add --yes");
     }
+    // If confirmation is needed, this first call is a dry run that shows what would be erased.
     Erasure erasure =
         eraseAndPrint(
             session,
@@ -73,6 +78,7 @@ public final class EraseCommand implements Command {
                 Optional.empty()));
     if (needsConfirmation) {
       confirm(session);
+      // Pass the dry run's cutoff time, so that files stored at the target since then are kept.
       erasure =
           eraseAndPrint(
               session,

@@ -60,6 +60,7 @@ public final class FindCommand implements Command {
   public void run(Arguments arguments, Session session) {
     String words = String.join(" ", arguments.words());
     Syntax.requireValidUtf8("word", words);
+    // The first request has no cursor, and its limit of 0 selects the largest page size.
     var find =
         new Find(
             Optional.of(words),
@@ -76,6 +77,7 @@ public final class FindCommand implements Command {
             arguments.flag("--deleted") ? Optional.of(true) : Optional.empty());
     Function<Find, Found> search = searchOf(arguments, session);
     Found first = search.apply(find);
+    // Fetch the pages lazily. Each page has the cursor for the next one, and the last has none.
     Stream<Match> matches =
         Stream.iterate(
                 Optional.of(first),
@@ -95,6 +97,7 @@ public final class FindCommand implements Command {
     }
   }
 
+  /// Returns a function that fetches one page of matches, from the store or from a backup snapshot.
   private static Function<Find, Found> searchOf(Arguments arguments, Session session) {
     if (arguments.value("--backup").isEmpty()) {
       if (arguments.value("--snapshot").isPresent()) {

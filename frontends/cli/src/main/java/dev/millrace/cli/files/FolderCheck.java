@@ -94,11 +94,14 @@ final class FolderCheck {
     }
   }
 
-  /// Checks a file that exists only in the store. A journal that is newer than its database is from
-  /// a crashed run, and is still needed.
+  /// Checks whether a file that exists only in the store is an obsolete journal, such as
+  /// `x.db-wal`. It is obsolete if the local database `x.db` is at least as new. A journal that is
+  /// newer than its database is from a crashed run, and is still needed.
   private void checkJournal(FolderDiff.Step.Pair pair, Path root) {
     Listed stored = pair.stored().orElseThrow();
     Optional<String> name = SpecialFileNames.databaseOf(pair.path());
+    // Skip files that aren't journals, journals that hold no data (empty ones, and SQLite's `-shm`
+    // index), and databases whose names can't be local paths.
     if (name.isEmpty()
         || stored.sizeBytes() == 0
         || pair.path().endsWith("-shm")

@@ -42,7 +42,11 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
   private final int prefixLength;
   private final KeyFilter filter;
   private BiConsumer<String, Listed> folderCallback = (_, _) -> {};
+
+  /// The next local entry. Null if it has been consumed, or if there are no more.
   private LocalTree.@Nullable Found local;
+
+  /// The next stored object. Null if it has been consumed, or if there are no more.
   private @Nullable Listed stored;
 
   /// The path of the last [Step.Reserved], under which stored objects are skipped.
@@ -61,8 +65,8 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
     this.filter = filter;
   }
 
-  /// Sets a callback that receives the path and marker of each stored folder that the comparison
-  /// passes.
+  /// Sets a callback that receives each folder marker in the listing (an empty object whose key
+  /// ends with `/`), with its relative path. Folder markers never appear in a [Step].
   FolderDiff onFolder(BiConsumer<String, Listed> callback) {
     folderCallback = callback;
     return this;
@@ -117,6 +121,9 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
     return listed.key().value().substring(prefixLength);
   }
 
+  /// Performs one step of the merge. It consumes whichever of `local` and `stored` comes first in
+  /// key order, or both if they have the same path. A skipped or unreadable local entry has no key,
+  /// and is returned at once.
   private Step nextStep() {
     LocalTree.Found found = local;
     Listed listed = stored;

@@ -60,6 +60,7 @@ final class FolderRestore {
   private static final Set<ErrorCode> PER_KEY_ERRORS =
       Set.of(ErrorCode.INPUT_CHANGED, ErrorCode.QUOTA_EXCEEDED);
 
+  /// Plans the steps for one key, given its versions and delete markers, newest first.
   private interface Decision {
     List<RestoreStep> of(ObjectKey key, List<Listed> history, Past past);
   }
@@ -76,8 +77,12 @@ final class FolderRestore {
   /// The former names of moved files under which the content has already been restored.
   private final Set<String> restoredFormerNames = ConcurrentHashMap.newKeySet();
 
+  /// Whether the node's release is too old to support `HistoryOperations`.
   private boolean nodeLacksHistory;
+
+  /// The number of files that had no version at the requested time, and weren't deleted.
   private long keptNewerCount;
+
   private @Nullable JsonOut json;
 
   /// Prepares a restore of the selected objects.
@@ -206,6 +211,8 @@ final class FolderRestore {
                           if (departure.restored()) {
                             restoredFormerNames.add(name(key));
                           }
+                          // Handle the key in this pass if it had a file at the requested time, or
+                          // if it has no versions and so won't be in the second pass's listing.
                           if (departure.existed() || history.isEmpty()) {
                             done.add(key);
                             steps.addAll(decision.of(key, history, past));
@@ -216,6 +223,7 @@ final class FolderRestore {
       inBatches(
           KeyHistory.of(selected.list(files).stream()).filter(it -> !done.contains(it.key())),
           histories -> {
+            // Ask only about the keys that have been moved or changed since the requested time.
             Map<ObjectKey, Past> pasts =
                 fetchPasts(
                     histories.stream()
@@ -317,6 +325,7 @@ final class FolderRestore {
 
   private void attempt(ObjectKey key, Runnable change) {
     try {
+      // `forEachItem` reports the usual failures of a single item, and throws all others.
       session.forEachItem(List.of(change), Runnable::run);
     } catch (MillraceException e) {
       if (!PER_KEY_ERRORS.contains(e.code())) {

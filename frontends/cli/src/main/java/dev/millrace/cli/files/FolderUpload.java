@@ -125,6 +125,8 @@ final class FolderUpload {
     return attributes(file, stored).equals(stored.file());
   }
 
+  /// Returns the local file's attributes, completed with those that must not count as a difference:
+  /// the stored file's sparse flag, and whatever Windows can't record.
   private static FileAttributes attributes(LocalFile file, Listed stored) {
     return file.attributesComparableTo(stored.file()).withSparse(stored.file().sparse());
   }

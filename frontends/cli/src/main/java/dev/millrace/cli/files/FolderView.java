@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class FolderView extends LookaheadIterator<Item> {
   private final KeySelection selection;
   private final boolean allVersions;
+
+  /// The listings that remain to be read, one after another.
   private final Deque<Iterator<Item>> parts;
+
   private String lastFolderName = "";
 
   private FolderView(SelectedObjects selected, List<Iterator<Item>> parts) {
@@ -33,7 +36,12 @@ final class FolderView extends LookaheadIterator<Item> {
     this.parts = new ArrayDeque<>(parts);
   }
 
-  /// Creates the view of a selection.
+  /// Creates the view of a selection. There are three cases:
+  ///
+  /// - A name with wildcards. If they are all in the last segment, as in `a/*.txt`, one level of
+  ///   that folder is listed. Otherwise all matching keys are listed, and collapsed into folders.
+  /// - A folder, such as `a/`, or a whole bucket. One level of it is listed.
+  /// - A plain name, such as `a`. It may be both an object and a folder, so both are listed.
   ///
   /// @param selected a selection with [Reach#TREE]
   /// @param delimiter the text that ends a folder name
@@ -111,6 +119,7 @@ final class FolderView extends LookaheadIterator<Item> {
         continue;
       }
       if (item.listed().isEmpty()) {
+        // The item is a subfolder. Consecutive keys may have been collapsed into the same one.
         boolean repeated = item.name().equals(lastFolderName);
         lastFolderName = item.name();
         if (!repeated && selection.selectsFolder(item.name())) {

@@ -88,7 +88,8 @@ final class FolderWatch {
     static final Safeguards DEFAULT = new Safeguards(KeyFilter.ALL, Optional.empty());
   }
 
-  /// What one scan has found.
+  /// What one scan has found: the files that are `due` for upload, the uploaded files to read again
+  /// (`toVerify`), and the paths that have been missing for the settle time (`gone`).
   private static final class Scan {
     final List<LocalTree.Found.File> due = new ArrayList<>();
     final List<LocalTree.Found.File> toVerify = new ArrayList<>();
@@ -278,6 +279,8 @@ final class FolderWatch {
     scan.gone.addAll(files.endScan(end));
     // The limit keeps one scan that hung, or spanned a suspend, from causing a very long pause.
     scanTime = Collections.min(List.of(Duration.ofNanos(end - start), MAX_OUTAGE_PAUSE));
+    // Suspect a disconnected drive if the folder is empty, or if the first scan after a start finds
+    // none of the files that were uploaded earlier.
     if (options.delete()
         && (scan.empty
             || (firstScanNanos.isEmpty()
@@ -292,6 +295,8 @@ final class FolderWatch {
     } else if (!settleTimeElapsed
         && start - firstScanNanos.getAsLong() >= options.settle().toNanos()) {
       settleTimeElapsed = true;
+      // Add the files that disappeared while the watcher wasn't running. No scan has seen them, so
+      // only the upload history knows about them.
       missingFiles.expectedFiles().stream()
           .filter(path -> !files.contains(path))
           .forEach(scan.gone::add);
@@ -318,6 +323,7 @@ final class FolderWatch {
     }
   }
 
+  /// Warns if the empty folder isn't on the drive that the upload history has recorded for it.
   private void checkDrive() {
     history
         .property("drive")

@@ -130,6 +130,8 @@ public final class GetCommand implements Command {
     new TreeMap<>(stats.bytesByNode())
         .forEach((node, bytes) ->
             session.printNotice(ByteUnits.format(bytes) + " from node " + node.brief()));
+    // A hedge is a request to a second node because the first was slow. A copy is "replaced" when
+    // another has to be read because it is missing, damaged or unreachable.
     session.printNotice("hedges: " + stats.hedges() + ", copies replaced: " + stats.replaced());
   }
 
@@ -287,6 +289,9 @@ public final class GetCommand implements Command {
         || java.nio.file.Files.isDirectory(target);
   }
 
+  /// Downloads what one name selects, when that may be several files. With `-r lab/a`, the object
+  /// `a/x` goes to `out/a/x` if the output `out` is an existing folder or is typed as `out/`.
+  /// Otherwise `out` is the new name for `a`, and the object goes to `out/x`.
   private static void downloadSelection(
       SelectedObjects selected, Optional<String> output, Session session) {
     if (output.isEmpty() || output.get().equals(STANDARD_OUTPUT)) {
@@ -305,6 +310,7 @@ public final class GetCommand implements Command {
       return;
     }
     if (!selected.asFolder().list(files).hasNext()) {
+      // No folder has this name, so it refers to a single file.
       ObjectRef ref = ObjectRef.current(selected.bucket(), new ObjectKey(selection.name()));
       try (OpenObject object =
           lookUpOrExplain(files, selected, () -> files.open(ref, ByteRange.whole()))) {

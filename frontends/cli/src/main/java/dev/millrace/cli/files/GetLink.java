@@ -44,10 +44,16 @@ import java.util.stream.Stream;
 
 /// Runs `get URL`, which downloads the file or folder behind a share link. It needs no account and
 /// no local data directory.
+///
+/// It first fetches a `LinkPlan`, which gives the file's name and size, and says which storage
+/// nodes it can be read from. A folder is downloaded as a ZIP archive of unknown size.
 final class GetLink {
   private static final List<String> URL_ONLY_OPTIONS = List.of("--password-stdin", "--fingerprint");
   private static final List<String> NON_URL_OPTIONS =
       List.of("--range", "--version", SelectionOptions.INCLUDE, SelectionOptions.EXCLUDE);
+
+  /// Matches the part of a link's URL after the host. Group 1 is the path, which ends with
+  /// `/s/TOKEN`, and group 2 is the query.
   private static final Pattern LINK =
       Pattern.compile("([\\w./~-]*/s/[A-Za-z0-9_-]+)(?:\\?([^#]*))?(?:#.*)?");
 
@@ -122,6 +128,7 @@ final class GetLink {
     }
   }
 
+  /// Returns the decoded `path` parameter of a URL's query.
   private static Optional<String> path(String query) {
     try {
       return Stream.of(query.split("&", -1))
@@ -153,6 +160,7 @@ final class GetLink {
       return TlsChoice.PLAIN;
     }
     CertificateTrust.Seen seen = CertificateTrust.inspect(server);
+    // The certificate must match `--fingerprint` if that is given, and otherwise be trusted.
     if (!given.map(seen.fingerprint()::equals).orElse(seen.trusted())) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
@@ -177,6 +185,8 @@ final class GetLink {
             ? new KeyFolder(outputPath).prepareFilePath(plan.name().replace('/', '_'))
             : outputPath;
     RemoteLink.Sources sources;
+    // Only a file that is downloaded to a regular file can be resumed. A folder's archive can't,
+    // and neither can output to a descriptor, pipe, device or symbolic link.
     if (plan.folder()
         || SpecialFiles.isDescriptor(target)
         || (Files.exists(target, LinkOption.NOFOLLOW_LINKS)

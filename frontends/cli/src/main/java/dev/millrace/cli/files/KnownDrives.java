@@ -46,6 +46,8 @@ final class KnownDrives {
       return Optional.empty();
     }
     String path = PathNames.shown(realPath(folder.toAbsolutePath()));
+    // For example, `/mnt/usb` is recorded and the folder is `/mnt/usb/run1`. If the folder is
+    // currently on the drive mounted at `/`, then `/mnt/usb` is missing.
     return recorded.stream()
         .filter(mountPoint -> isWithin(path, mountPoint) && !isWithin(currentDrive, mountPoint))
         .findFirst();

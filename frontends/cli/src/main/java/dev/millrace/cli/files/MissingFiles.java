@@ -60,6 +60,8 @@ final class MissingFiles {
   private final Path heldFile;
   private final Path confirmedFile;
   private final TreeSet<String> held = new TreeSet<>();
+
+  /// The paths that were held, and that the user has confirmed as removed on purpose.
   private final Set<String> confirmed = new HashSet<>();
 
   /// Journals and temporary files that have disappeared, and whose stored copies may be obsolete. A
@@ -69,7 +71,12 @@ final class MissingFiles {
 
   private final Map<String, String> cleanupFailures = new HashMap<>();
   private long cleanupRetryNanos;
+
+  /// Whether `held` must be saved to its file again.
   private boolean heldChanged;
+
+  /// Whether [#delete] may have work to do. It starts as true, so that files that disappeared
+  /// before the watcher started are found.
   private boolean deletionPending = true;
 
   MissingFiles(
@@ -133,7 +140,15 @@ final class MissingFiles {
     heldChanged |= held.addAll(expectedFiles());
   }
 
-  /// Processes the result of a scan, and any confirmation from the user.
+  /// Processes the result of a scan, and any confirmation from the user. An uploaded file that has
+  /// disappeared is treated as follows:
+  ///
+  /// - If its drive is disconnected, it is held.
+  /// - A temporary file becomes a *leftover*, whose stored copy may be cleaned up, unless an
+  ///   ordinary file in the same folder disappeared with it. That suggests that someone cleared the
+  ///   folder, rather than that the file's program finished.
+  /// - A journal always becomes a leftover, even if it is also held.
+  /// - Any other file is marked as gone in the history.
   ///
   /// @param gone the files that have been missing for as long as a file must stay unchanged before
   ///   it is uploaded
@@ -221,6 +236,7 @@ final class MissingFiles {
   List<String> obsoleteLeftovers(boolean folderEmpty, long nowNanos) {
     List<String> obsolete = new ArrayList<>();
     for (String path : List.copyOf(leftovers)) {
+      // Wait until a journal's database is uploaded, and until a failed cleanup may be retried.
       if (SpecialFileNames.databaseOf(path).filter(files::isWaiting).isPresent()
           || (cleanupFailures.containsKey(path) && nowNanos - cleanupRetryNanos < 0)) {
         continue;
@@ -228,6 +244,7 @@ final class MissingFiles {
       if (cleanupFailures.containsKey(path) || (!folderEmpty && wasRemovedByItsProgram(path))) {
         obsolete.add(path);
       } else if (SpecialFileNames.databaseOf(path).isEmpty()) {
+        // This temporary file wasn't removed by its program, so treat it like an ordinary file.
         leftovers.remove(path);
         markGone(path);
       }
@@ -245,6 +262,7 @@ final class MissingFiles {
     Optional<String> database = SpecialFileNames.databaseOf(path);
     Optional<Entry> journalEntry = history.get(path);
     if (journalEntry.isEmpty() || database.isEmpty()) {
+      // For a temporary file that isn't a journal, it is enough that its folder still exists.
       return journalEntry.isPresent() && Files.isDirectory(local(SpecialFileNames.folder(path)));
     }
     boolean holdsNoData = journalEntry.get().sizeBytes() == 0 || path.endsWith("-shm");

@@ -57,6 +57,8 @@ public final class MountCommand implements Command {
       throw new UsageException("the name of the folder is not valid UTF-8: choose another");
     }
     Path scratch = scratchFolder(session, point, writable);
+    // The callback tells the node that a written file may be a copy of files that were read through
+    // the mount, so that `millrace erase` can find it.
     BucketTree tree =
         new BucketTree(
             session.files(),

@@ -22,6 +22,7 @@ record OldVersions(Session session, SelectedObjects selected, RemoveReport repor
       List<Listed> history = new ArrayList<>();
       while (listing.hasNext()) {
         Listed listed = listing.next();
+        // Each key's versions are listed newest first, so a current version begins the next key.
         if (!history.isEmpty() && listed.current()) {
           start(history, parallel);
           history = new ArrayList<>();

@@ -65,6 +65,7 @@ public final class PutCommand implements Command {
           "standard input has no name: specify a full key, such as " + target + "NAME");
     }
     if (!target.folder()) {
+      // Fail now if the target isn't a valid key.
       var _ = target.key();
     }
   }
@@ -165,6 +166,7 @@ public final class PutCommand implements Command {
       transfer.run();
     }
 
+    /// Does the local part of storing a source, and returns the action that contacts the store.
     private Runnable prepare(PutSource source) {
       if (source.folder()) {
         LocalTree tree = tree(source);

@@ -85,6 +85,7 @@ record PutSource(String typed, Path path, boolean folder, boolean contentsOnly, 
     boolean mayInterleave = false;
     for (PutSource source : sources) {
       mayInterleave |= source.contentsOnly() && sources.size() > 1;
+      // Drop a folder's trailing slash, so that it also collides with a file of the same name.
       String name =
           source.folder() && !source.contentsOnly()
               ? source.key().substring(0, source.key().length() - 1)
@@ -100,6 +101,8 @@ record PutSource(String typed, Path path, boolean folder, boolean contentsOnly, 
     }
   }
 
+  /// Finds duplicate keys by merging the sources' sorted keys. The queue has one cursor per source,
+  /// so a duplicate shows up as two cursors at its front with the same key.
   private static void checkFiles(
       List<PutSource> sources, ObjectName target, Function<PutSource, LocalTree> trees) {
     PriorityQueue<Keys> queue =

@@ -79,6 +79,9 @@ record RestorePlanner(
         history.stream().filter(it -> it.createdMillis() <= millis).toList();
     Optional<Listed> versionUnderThisName =
         olderThanRestoreTime.stream().filter(it -> formerName(past, it).isEmpty()).findFirst();
+    // Look for a gap that covers the restore time, among the entries that are newer than the one
+    // just found. If the key had a file of its own, ignore the gaps of entries that were moved here
+    // from other names.
     Optional<HistoryGap> gap =
         history.stream()
             .takeWhile(it -> !versionUnderThisName.equals(Optional.of(it)))
@@ -91,6 +94,7 @@ record RestorePlanner(
     if (gap.isPresent()) {
       return fail(key, gapMessage(gap.get()));
     }
+    // Case 4: the key had a file of its own, or no file in this history existed at that time.
     if (versionUnderThisName.filter(it -> !it.deleteMarker()).isPresent()
         || olderThanRestoreTime.isEmpty()
         || olderThanRestoreTime.getFirst().deleteMarker()) {
@@ -170,6 +174,9 @@ record RestorePlanner(
           : steps;
     }
     List<RestoreStep> steps = new ArrayList<>();
+    // Report two cases that can't be undone under this key. In the first, the account moved the
+    // file away, but others moved it too. In the second, the account changed the file, and it has
+    // been moved out of the selection.
     past.departure()
         .filter(it -> it.existed() && !it.restored() && changes.movedFrom(key))
         .ifPresent(it ->
@@ -215,6 +222,7 @@ record RestorePlanner(
     Listed current = history.getFirst();
     ObjectKey key = current.key();
     Optional<Listed> wanted = targetState.filter(version -> !version.deleteMarker());
+    // There is nothing to do if the key already has the wanted file, or is deleted as wanted.
     if (wanted
         .map(it -> isSameFile(files, selected, current, it) && !repairs(current, it))
         .orElse(current.deleteMarker())) {
@@ -223,6 +231,7 @@ record RestorePlanner(
     if (wanted.isPresent()) {
       return unlessDestructive(key, history, wanted, new Restore(wanted.get(), current));
     }
+    // The key should have no file. Keep the current one if it may be the only copy of older data.
     if (past.renamedFrom().isPresent()) {
       return fail(
           key,
@@ -253,6 +262,7 @@ record RestorePlanner(
         : List.of(step);
   }
 
+  /// Explains a failure that is caused by a gap. A gap that starts at time 0 is only suspected.
   static String gapMessage(HistoryGap gap) {
     return "its earlier version %s, so nothing is changed: %s"
         .formatted(

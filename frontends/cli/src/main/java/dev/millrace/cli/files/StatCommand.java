@@ -85,8 +85,9 @@ public final class StatCommand implements Command {
     found.metadata().forEach((header, value) -> session.field("metadata", header + "=" + value));
   }
 
-  /// Returns the file's request counts, which only a cluster keeps. A failure is ignored, because
-  /// the other details are still worth showing.
+  /// Returns how often the file has recently been requested through share links, and which machines
+  /// cache parts of it. Only a cluster keeps these figures. A failure is ignored, because the other
+  /// details are still worth showing.
   private static Optional<FileOperations.Popularity> popularity(ObjectInfo found, Session session) {
     if (!session.access().leadsToCluster(session.home())) {
       return Optional.empty();

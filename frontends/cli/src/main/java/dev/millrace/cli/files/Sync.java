@@ -63,6 +63,10 @@ final class Sync {
 
   /// Copies from the local folder to the store.
   ///
+  /// An unmounted drive looks like an empty folder, so `--delete` would remove all of its stored
+  /// files. To prevent that, each upload records the drives on which it finds files, and the stored
+  /// files of a recorded drive that is missing are kept and reported.
+  ///
   /// @param allowMissingDrive whether to delete the files of a drive that is no longer mounted
   void upload(Path source, SymlinkMode links, ObjectName target, boolean allowMissingDrive) {
     requireFolder(source);
@@ -148,6 +152,8 @@ final class Sync {
     FolderDiff sides =
         diff(tree, target)
             .onFolder((path, marker) -> {
+              // A folder marker (an empty object whose key ends with `/`) is extra if the local
+              // folder could exist but doesn't.
               if (names.problem(path.substring(0, path.length() - 1)).isEmpty()
                   && !Files.isDirectory(PathNames.parse(tree.root(), path))) {
                 extra.accept(marker);
@@ -198,6 +204,7 @@ final class Sync {
     return local != null;
   }
 
+  /// Deletes a stored object. If it has changed since it was listed, a failure is reported instead.
   void remove(ObjectName target, Listed listed, TransferReport report) {
     if (!settings.dryRun()) {
       try {
@@ -257,6 +264,7 @@ final class Sync {
       }
       if (mayDelete(report.failures())) {
         removeLocal(target, source, report);
+        // Empty folders may still be in the way of the postponed downloads.
         blocked.stream()
             .map(pair -> PathNames.parse(target, pair.path()))
             .filter(path -> hasNoLinkAbove(path, target))
@@ -264,6 +272,7 @@ final class Sync {
       }
       download(blocked, source, target, report);
       if (!settings.dryRun()) {
+        // Create a local folder for each stored folder marker, so that empty folders appear too.
         folders.forEach(
             (path, marker) -> download.start(source.bucket(), marker, path, parallel, report));
       }
@@ -421,6 +430,7 @@ final class Sync {
     }
   }
 
+  /// Deletes a local file, and any parent folders below `root` that this leaves empty.
   private static void remove(Path path, Path root) {
     try {
       Files.deleteIfExists(path);

@@ -67,7 +67,8 @@ final class UploadHistory {
           && modified.equals(file.modified().toInstant());
     }
 
-    /// Whether a stored version has the content that the watcher uploaded.
+    /// Whether a stored version has the content that the watcher uploaded. If the upload's outcome
+    /// is unknown, so is its ETag, and a matching size and modification time count too.
     boolean matchesUpload(Listed stored) {
       return etag.equals(stored.etag())
           || (stage == Stage.SENDING
@@ -82,9 +83,16 @@ final class UploadHistory {
 
   private final Path file;
   private final Map<String, Entry> entries = new LinkedHashMap<>();
+
+  /// Facts about the watched folder as a whole: its `drive`, and the creation time of the
+  /// destination `bucket`.
   private final Map<String, String> properties = new TreeMap<>();
+
   private final StringBuilder unsaved = new StringBuilder();
   private long lineCount;
+
+  /// Whether the next save may append to the file. If not, it rewrites the file, which may be
+  /// missing, end in a partial line, or list entries that have been cleared.
   private boolean appendable;
 
   /// Loads the history, if there is one. Fails if it exists but can't be read.
@@ -222,6 +230,7 @@ final class UploadHistory {
       return Optional.empty();
     }
     try {
+      // Append until the obsolete lines outnumber the live ones by `MIN_OBSOLETE_LINES`.
       if (appendable && lineCount < 2L * entries.size() + MIN_OBSOLETE_LINES) {
         Files.write(file, unsaved.toString().getBytes(UTF_8), StandardOpenOption.APPEND);
       } else {

@@ -36,7 +36,10 @@ import java.util.function.Supplier;
 final class WatchReporter {
   static final Duration TICK = Duration.ofSeconds(10);
 
+  /// The time between check-ins while the [Summary] stays the same.
   private static final Duration IDLE_INTERVAL = Duration.ofMinutes(5);
+
+  /// The time between check-ins when the [Summary] has changed.
   private static final Duration CHANGE_INTERVAL = Duration.ofMinutes(1);
 
   /// The pause after a failed check-in. It is shorter than the server's delay before an alert, so
@@ -58,7 +61,11 @@ final class WatchReporter {
 
   private Optional<String> host = Optional.empty();
   private Optional<Summary> reported = Optional.empty();
+
+  /// The wait before the next attempt, or empty if the last check-in succeeded. Its initial value
+  /// makes the first check-in happen on the first tick.
   private Optional<Duration> retryInterval = Optional.of(TICK);
+
   private Duration sinceAttempt = Duration.ZERO;
   private Instant lastProgress = Instant.MIN;
   private Duration sinceProgress = Duration.ZERO;

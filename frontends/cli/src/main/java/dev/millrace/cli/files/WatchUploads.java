@@ -61,6 +61,7 @@ final class WatchUploads {
   private static final int MAX_EARLIER_VERSIONS = 100;
   private static final long RECENT_MILLIS = Duration.ofDays(1).toMillis();
 
+  /// Orders by modification time. Among equal times, files in subfolders precede their parents'.
   private static final Comparator<Due> OLDEST_FIRST =
       Comparator.comparing((Due due) -> due.file().modified())
           .thenComparingInt(due -> -SpecialFileNames.folder(due.path()).length());
@@ -84,6 +85,9 @@ final class WatchUploads {
   private final Drives drives = new Drives();
   private final Map<String, Listed> stored = new HashMap<>();
   private final Set<ObjectRef> lost = new HashSet<>();
+
+  /// Updates to `files` and `history`, which aren't thread-safe. Transfers queue them here, and the
+  /// caller's thread runs them.
   private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
 
   WatchUploads(
@@ -121,6 +125,8 @@ final class WatchUploads {
           start(due, parallel);
         }
       }
+      // Upload each folder's newest file, deepest folders first, and finish each level before
+      // starting the one above it.
       long depth = -1;
       for (Due due : last) {
         if (depth(due) != depth) {
@@ -292,6 +298,9 @@ final class WatchUploads {
                   .map(entry -> entry.matchesUpload(listed))
                   .orElseGet(() -> hasSameBytes(listed)));
       if (same.isPresent() && FolderUpload.hasAttributes(same.get(), file)) {
+        // An unchanged file keeps its count of checks, and one that has changed or is distrusted
+        // starts again. A file that isn't in the history is checked once if it was stored within
+        // the last day, and otherwise not at all.
         boolean recent = clock.currentMillis() - same.get().storedMillis() < RECENT_MILLIS;
         int remainingChecks =
             unchanged
@@ -303,6 +312,7 @@ final class WatchUploads {
         results.add(() -> stored(same.get().etag(), remainingChecks));
         return;
       }
+      // The stored copy is missing or different, and not because its data was lost.
       if (same.isEmpty() && readable.equals(current)) {
         Optional<String> uploadedBefore = unchanged.map(Entry::etag).or(() -> earlierVersion(key));
         if (uploadedBefore.isPresent()) {

@@ -77,13 +77,20 @@ final class WatchedFiles {
   /// @param intervalNanos the minimum time between uploads, or 0 if the last one wasn't an append
   record Growth(long sizeBytes, long tailChecksum, long storedNanos, long intervalNanos) {}
 
+  /// What is known about one file. `modified` and `changeNanos` (the ctime) are the file's own
+  /// times. The other fields that end in `Nanos` are readings of the watcher's monotonic clock.
   private static final class State {
     long sizeBytes;
     FileTime modified = FileTime.fromMillis(0);
     int mode;
     long changeNanos;
+
+    /// The number of the last scan that found the file.
     long lastScan;
+
+    /// When the watcher last noticed a change to the file.
     long lastChangedNanos;
+
     long missingSinceNanos;
 
     /// The state of the awaited upload, or null if the file isn't waiting for one.
@@ -95,6 +102,9 @@ final class WatchedFiles {
     Action action = Action.NONE;
 
     long actionNanos;
+
+    /// Whether a marker has just appeared in the file's folder or above it. The next scan then
+    /// brings forward any verification that is still outstanding.
     boolean beforeMarker;
 
     boolean matches(LocalFile file) {
@@ -104,11 +114,20 @@ final class WatchedFiles {
     }
   }
 
+  /// The state of a file that is waiting to be uploaded.
   private static final class Pending {
+    /// When the file began to wait.
     long sinceNanos;
+
+    /// When the file began to wait, or was last seen to be settled, whichever is later.
     long unsettledSinceNanos;
+
+    /// The earliest time for the next upload attempt.
     long dueNanos;
+
+    /// The current backoff delay after failed uploads, or 0 if none has failed.
     long retryNanos;
+
     int outages;
     boolean marker;
     boolean distrusted;
@@ -134,6 +153,8 @@ final class WatchedFiles {
   private long scanNumber;
   private long scanStartNanos;
   private int seenCount;
+
+  /// Each stored file's change time is read once in this many scans.
   private int changeTimeCheckPeriod = 1;
 
   WatchedFiles(Duration settle, KeyFilter extraMarkers) {
@@ -178,6 +199,7 @@ final class WatchedFiles {
         && file.readChangeNanos() != state.changeNanos;
   }
 
+  /// Returns what is due for a file that hasn't changed since the previous scan.
   private Action action(State state) {
     boolean beforeMarker = state.beforeMarker;
     state.beforeMarker = false;
@@ -193,6 +215,7 @@ final class WatchedFiles {
     return scanStartNanos - state.actionNanos >= 0 ? state.action : Action.NONE;
   }
 
+  /// Records that a file is new or has changed, and sets the time at which its upload is due.
   private void changed(String path, State state, long nowNanos) {
     long pauseNanos = nowNanos - state.lastChangedNanos;
     Pending pending = pending(path, state, nowNanos);
@@ -203,6 +226,8 @@ final class WatchedFiles {
     state.lastChangedNanos = nowNanos;
     long delayNanos = settleNanos;
     Growth growth = state.growth;
+    // Delay a file that has grown since its last upload, as the class comment describes. A file
+    // that paused for more than five minutes only has to settle.
     if (growth != null
         && state.sizeBytes > growth.sizeBytes()
         && 2 * pauseNanos <= MAX_QUIET_NANOS) {
@@ -229,6 +254,7 @@ final class WatchedFiles {
   /// this delay, a renamed file becomes due under its new name before its old name is forgotten.
   List<String> endScan(long nowNanos) {
     missing.values().removeIf(state -> state.lastScan == scanNumber);
+    // Search all files only if the counts show that one has newly gone missing.
     if (seenCount + missing.size() != states.size()) {
       states.forEach((path, state) -> {
         if (state.lastScan != scanNumber && missing.putIfAbsent(path, state) == null) {
@@ -256,6 +282,7 @@ final class WatchedFiles {
   /// finished. Its upload is no longer delayed in case it grows. It is also verified now, in case
   /// its content changed although its times did not.
   private void prepareForMarker(String path, State state) {
+    // Try each enclosing folder in turn: for `a/b/c`, the root, `a/` and `a/b/`.
     int end = 0;
     while (!foldersWithNewMarkers.contains(path.substring(0, end))) {
       end = path.indexOf('/', end) + 1;
