@@ -126,7 +126,7 @@ public final class CommandLine {
 
   // Whether `--help` or `-h` appears before any `--`. For `run` without `--exec`, only the first
   // word counts, because options after the program's name belong to the program: `run --help` asks
-  // about `run`, but `run grep -h` passes `-h` to grep.
+  // about `run`, but `run sort -h` passes `-h` to sort.
   private static boolean asksForHelp(String name, List<String> words) {
     int end = words.indexOf("--");
     List<String> beforeSeparator = end < 0 ? words : words.subList(0, end);
