@@ -26,7 +26,7 @@ final class Publisher {
   /// as pending. An evicted subscriber subscribes again.
   private final PendingConnections subscribers;
 
-  private final Set<Bytes> admitted = new HashSet<>();
+  private final Set<Bytes> subscriberKeys = new HashSet<>();
   private @Nullable Socket socket;
   private volatile int port;
 
@@ -45,11 +45,11 @@ final class Publisher {
 
   /// Records a subscriber, so that it can be disconnected if its node is removed from the cluster.
   void admit(Bytes key) {
-    admitted.add(key);
+    subscriberKeys.add(key);
   }
 
   void publish(Bytes news) {
-    if (admitted.stream().anyMatch(key -> memberKeys.findByCurveKey(key).isEmpty())) {
+    if (subscriberKeys.stream().anyMatch(key -> memberKeys.findByCurveKey(key).isEmpty())) {
       close(); // ZeroMQ can't close a single connection. The remaining members subscribe again.
     }
     if (socket == null) {
@@ -70,6 +70,6 @@ final class Publisher {
     }
     socket = null;
     port = 0;
-    admitted.clear();
+    subscriberKeys.clear();
   }
 }

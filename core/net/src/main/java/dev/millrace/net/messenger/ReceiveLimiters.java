@@ -31,7 +31,7 @@ final class ReceiveLimiters {
   private final Map<String, WeakReference<ReceiveLimiter>> limitersByDomain =
       new ConcurrentHashMap<>();
 
-  private long count;
+  private long limitersCreated;
 
   /// Call this constructor before the socket is bound.
   ReceiveLimiters(Socket socket, Runnable onLimitExceeded) {
@@ -42,7 +42,7 @@ final class ReceiveLimiters {
 
   /// Prepares the limiter of the next connection. Call it at each `ZMQ_EVENT_HANDSHAKE_PROTOCOL`.
   void prepareNext() {
-    String name = String.valueOf(++count);
+    String name = String.valueOf(++limitersCreated);
     socket.setSocketOpt(
         ZMQ.ZMQ_MSG_ALLOCATOR,
         new ReceiveLimiter(limiter -> announce(name, limiter), onLimitExceeded));

@@ -69,9 +69,9 @@ final class CallBatches {
   private List<Reply> send(NodeId node, List<Call> calls) {
     List<byte[]> requests = calls.stream().map(Call::request).toList();
     Duration within = Collections.min(calls.stream().map(Call::within).toList());
-    UnaryOperator<byte[]> alone = request -> peers.call(node, single, request, within);
+    UnaryOperator<byte[]> callIndividually = request -> peers.call(node, single, request, within);
     if (requests.size() == 1) {
-      return List.of(reply(requests.getFirst(), alone));
+      return List.of(reply(requests.getFirst(), callIndividually));
     }
     try {
       List<Reply> replies = peers.call(node, batched, requests, within);
@@ -82,7 +82,7 @@ final class CallBatches {
       if (!refused || e.getCause() instanceof IOException) {
         throw e;
       }
-      return inParallel(requests, alone); // A node of release 0.2 serves no batches.
+      return inParallel(requests, callIndividually); // A node of release 0.2 serves no batches.
     }
   }
 

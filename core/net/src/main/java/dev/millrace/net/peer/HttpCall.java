@@ -94,7 +94,7 @@ final class HttpCall {
   private byte[] exchange(ConnectionPool connections, HttpConnection connection)
       throws IOException {
     boolean sentBefore = sent;
-    boolean keep = false;
+    boolean reusable = false;
     ConnectionTimeout limit = connection.startTimeout(timeLeft());
     try {
       sent = true;
@@ -104,7 +104,7 @@ final class HttpCall {
       if (response.body().read() >= 0) {
         throw new IOException("its response is too long");
       }
-      keep = response.keepsConnection();
+      reusable = response.keepsConnection();
       if (!response.failed()) {
         return body;
       }
@@ -118,7 +118,7 @@ final class HttpCall {
       throw failure;
     } finally {
       limit.close();
-      if (keep && !limit.expired()) {
+      if (reusable && !limit.expired()) {
         connections.giveBack(connection);
       } else {
         connections.discard(connection);

@@ -63,7 +63,7 @@ public final class LeaderSearch {
     long endNanos = clock.nanoTime() + within.toNanos();
     long timeoutNanos = FIRST_TIMEOUT.toNanos();
     Map<NodeId, MillraceException> failures = new TreeMap<>();
-    Map<NodeId, Long> passedOverUntilNanos = new HashMap<>();
+    Map<NodeId, Long> skipUntilNanos = new HashMap<>();
     boolean mayHaveExecuted = false;
     while (clock.nanoTime() - endNanos < 0) {
       ClusterMap map = view.map();
@@ -74,7 +74,7 @@ public final class LeaderSearch {
         if (leftNanos <= 0) {
           break;
         }
-        if (startNanos - passedOverUntilNanos.getOrDefault(master, startNanos) < 0
+        if (startNanos - skipUntilNanos.getOrDefault(master, startNanos) < 0
             || partitionedLeader.filter(leader -> leader.id().equals(master)).isPresent()) {
           continue;
         }
@@ -94,7 +94,7 @@ public final class LeaderSearch {
           // as this attempt took, which gives the others time to elect a leader.
           long now = clock.nanoTime();
           if (e.getCause() instanceof IOException && map.with(Role.MASTER).size() > 1) {
-            passedOverUntilNanos.put(
+            skipUntilNanos.put(
                 master, now + Math.min(now - startNanos, FIRST_TIMEOUT.toNanos()));
           }
           // An attempt that the overall deadline cut short says nothing about its master.

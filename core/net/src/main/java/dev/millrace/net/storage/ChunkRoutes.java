@@ -77,7 +77,7 @@ public final class ChunkRoutes implements HttpHandler {
   private final ChunkGuard guard;
   private final DiskAdmission admission;
   private final Semaphore requestSlots = new Semaphore(MAX_REQUESTS);
-  private final AtomicInteger repairs = new AtomicInteger();
+  private final AtomicInteger activeRepairs = new AtomicInteger();
   private final ReplayFilter replayFilter;
   private final ChunkStreams streams;
 
@@ -114,7 +114,7 @@ public final class ChunkRoutes implements HttpHandler {
 
   /// The number of requests in progress, excluding repairs.
   public int activeRequestCount() {
-    return Math.max(0, MAX_REQUESTS - requestSlots.availablePermits() - repairs.get());
+    return Math.max(0, MAX_REQUESTS - requestSlots.availablePermits() - activeRepairs.get());
   }
 
   @Override
@@ -147,7 +147,7 @@ public final class ChunkRoutes implements HttpHandler {
       return;
     }
     int repairCount = exchange.header(ChunkHttp.REPAIR).isPresent() ? 1 : 0;
-    repairs.addAndGet(repairCount);
+    activeRepairs.addAndGet(repairCount);
     boolean hasSlot = requestSlots.tryAcquire();
     try {
       if (!hasSlot) {
@@ -163,7 +163,7 @@ public final class ChunkRoutes implements HttpHandler {
       if (hasSlot) {
         requestSlots.release();
       }
-      repairs.addAndGet(-repairCount);
+      activeRepairs.addAndGet(-repairCount);
     }
   }
 

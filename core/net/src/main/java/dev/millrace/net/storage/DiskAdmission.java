@@ -28,12 +28,12 @@ public final class DiskAdmission {
   /// learns that the node is alive.
   private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
-  private static final int MAX_CALLS = ChunkRoutes.MAX_REQUESTS / 2;
+  private static final int MAX_CALLS_PER_DISK = ChunkRoutes.MAX_REQUESTS / 2;
 
   /// The limit on *early* calls, which store a chunk that its writer is still receiving. It is half
   /// of `MAX_CALLS`, because each early call causes a second call, in which the next node in the
   /// replication chain fetches the chunk.
-  private static final int MAX_EARLY_CALLS = MAX_CALLS / 2;
+  private static final int MAX_EARLY_CALLS = MAX_CALLS_PER_DISK / 2;
 
   private static final long RECENT_ARRIVAL_NANOS = 2 * TIMEOUT.toNanos();
   private static final byte[] NO_BUFFER = {};
@@ -174,7 +174,7 @@ public final class DiskAdmission {
   /// Returns how much of a disk's share a call uses. The minimum weight limits a disk to
   /// `MAX_CALLS` concurrent calls.
   private int weight(Size size) {
-    return Math.max(size.frames(), Math.ceilDiv(shareFrames, MAX_CALLS));
+    return Math.max(size.frames(), Math.ceilDiv(shareFrames, MAX_CALLS_PER_DISK));
   }
 
   private Optional<Registration> acquireShare(DiskId disk, Size size) {

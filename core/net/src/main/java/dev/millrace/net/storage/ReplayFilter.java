@@ -65,7 +65,7 @@ final class ReplayFilter {
 
   /// Tokens that end at this time or earlier are retired.
   @GuardedBy("this")
-  private long floorMillis = Long.MIN_VALUE;
+  private long retiredThroughMillis = Long.MIN_VALUE;
 
   /// When this process started, on the leader's clock. The earliest estimate is kept, so that a
   /// clock that was once ahead doesn't lock out new tokens.
@@ -87,10 +87,10 @@ final class ReplayFilter {
   /// @param lifetime the token's lifetime
   synchronized Verdict checkAndRemember(long untilMillis, Duration lifetime, long nonce) {
     long nowMillis = leaderMillis.getAsLong();
-    long ageMillis =
+    long uptimeMillis =
         TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startNanos) + 1; // Rounded up.
-    startMillis = Math.min(startMillis, nowMillis - ageMillis);
-    if (untilMillis <= floorMillis || untilMillis - lifetime.toMillis() < startMillis) {
+    startMillis = Math.min(startMillis, nowMillis - uptimeMillis);
+    if (untilMillis <= retiredThroughMillis || untilMillis - lifetime.toMillis() < startMillis) {
       return Verdict.RETIRED;
     }
     Set<Long> seen = nonces.get(untilMillis);
@@ -111,7 +111,7 @@ final class ReplayFilter {
   @GuardedBy("this")
   private void makeRoom(long nowMillis) {
     if (nonces.size() > maxTokens) {
-      floorMillis = nonces.firstKey();
+      retiredThroughMillis = nonces.firstKey();
       nonceCount -= nonces.pollFirstEntry().getValue().size();
     }
     if (nonceCount > maxNonces) {
