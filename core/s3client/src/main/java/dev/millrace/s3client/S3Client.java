@@ -178,6 +178,9 @@ public final class S3Client {
   /// Sends a request, and passes its response to `reader`. The response may be an error, including
   /// a temporary one that outlasted all retries.
   public <T> T send(Request request, Reader<T> reader) {
+    // A temporary error, which `attempt` throws as BUSY, is always retried. So is a broken
+    // connection to a server that has responded before. A timeout, or a connection failure at a
+    // server that has never responded, gets only `FEW_ATTEMPTS`.
     var attempts = new AtomicInteger();
     var unansweredAttempts = new AtomicInteger();
     return Retry.forOutage(ATTEMPTS, pause)
@@ -190,6 +193,9 @@ public final class S3Client {
             () -> attempt(request, reader, attempts.incrementAndGet() == ATTEMPTS));
   }
 
+  /// Makes one attempt. A temporary error is thrown as BUSY, so that the request is retried. On the
+  /// last attempt it goes to `reader` instead, unless so many consecutive requests have ended this
+  /// way that the server must be down. It is then thrown as UNAVAILABLE.
   private <T> T attempt(Request request, Reader<T> reader, boolean isLastAttempt) {
     try {
       Reply reply = sendOnce(request);

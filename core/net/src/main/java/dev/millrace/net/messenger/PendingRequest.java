@@ -48,7 +48,8 @@ final class PendingRequest {
     }
   }
 
-  /// Fails the request: with TIMEOUT if it was sent, and otherwise with UNAVAILABLE.
+  /// Fails the request because no response will come. The error is TIMEOUT if the request was sent,
+  /// because the peer may have executed it, and otherwise UNAVAILABLE, which is safe to retry.
   void fail(String reason) {
     response.completeExceptionally(noResponseError(reason));
   }

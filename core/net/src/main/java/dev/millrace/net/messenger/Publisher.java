@@ -22,8 +22,8 @@ final class Publisher {
   private final MemberKeys memberKeys;
   private final Sockets sockets;
 
-  /// Limits the number of subscribers. They never send messages, so their connections always count
-  /// as pending. An evicted subscriber subscribes again.
+  /// Limits the number of subscribers. [PendingConnections] limits the connections that haven't
+  /// sent a message yet, and subscribers never send one. An evicted subscriber subscribes again.
   private final PendingConnections subscribers;
 
   private final Set<Bytes> subscriberKeys = new HashSet<>();
@@ -49,6 +49,7 @@ final class Publisher {
   }
 
   void publish(Bytes news) {
+    // A subscriber whose key no longer belongs to a member must not receive this message.
     if (subscriberKeys.stream().anyMatch(key -> memberKeys.findByCurveKey(key).isEmpty())) {
       close(); // ZeroMQ can't close a single connection. The remaining members subscribe again.
     }

@@ -13,8 +13,8 @@ import zmq.msg.MsgAllocator;
 /// That isn't valid in CURVE, ZeroMQ's encryption protocol, so ZeroMQ closes the connection.
 /// Thread-safe.
 final class ReceiveLimiter implements MsgAllocator {
-  /// The limit until the event loop has consumed a complete message. It is enough for the handshake
-  /// and one HELLO or request.
+  /// The initial limit, which applies until the peer is recognized as a member or a client. It is
+  /// enough for the handshake and one HELLO or request.
   static final long PENDING_BYTES = 16 * 1024;
 
   /// The limit for an external client: the four unacknowledged pieces of a file that flow control
@@ -76,7 +76,8 @@ final class ReceiveLimiter implements MsgAllocator {
     limitBytes = bytes;
   }
 
-  /// Releases the bytes of a message that the event loop has consumed.
+  /// Releases the bytes of a message that the event loop has consumed. Its frames were counted
+  /// while they were still encrypted, so CURVE's overhead is released too.
   void release(List<Msg> message) {
     message.forEach(
         frame -> heldBytes.addAndGet(-(FRAME_OVERHEAD_BYTES + CURVE_BYTES + frame.size())));

@@ -21,7 +21,8 @@ import zmq.ZMQ;
 ///    INITIATE frame. At that moment, the connection's limiter sets the domain to its own unique
 ///    name.
 ///
-/// The domain in the authentication request then identifies the connection's limiter.
+/// The domain in the authentication request then identifies the connection's limiter. Once the
+/// messenger knows who the peer is, it looks the limiter up with [#named] and raises its limit.
 final class ReceiveLimiters {
   private final SocketBase socket;
   private final Runnable onLimitExceeded;
@@ -48,6 +49,8 @@ final class ReceiveLimiters {
         new ReceiveLimiter(limiter -> announce(name, limiter), onLimitExceeded));
   }
 
+  /// Performs step 2: registers the limiter under its name, and makes that name the ZAP domain.
+  /// Also removes the entries of connections that have gone.
   private void announce(String name, ReceiveLimiter limiter) {
     if (limitersByDomain.put(name, new WeakReference<>(limiter)) == null) {
       limitersByDomain.values().removeIf(other -> other.refersTo(null));

@@ -54,7 +54,9 @@ final class ReconnectPolicy {
   }
 
   private sealed interface State {
-    /// There is no connection.
+    /// There is no connection, and the next attempt is due at `until`.
+    ///
+    /// @param failures the number of consecutive failed attempts, at most `DOUBLINGS`
     record Down(long until, int failures) implements State {}
 
     /// A connection is being opened, and no message has arrived on it yet.
@@ -120,6 +122,8 @@ final class ReconnectPolicy {
                   ? IDLE_TIMEOUT_NANOS << failures
                   : GREETING_TIMEOUT_NANOS << (failures + tries));
       case State.Open(long heard, long asked) -> {
+        // The next keepalive is due a second after the last message or keepalive, whichever was
+        // later. If the idle timeout expires before then, the next action is to reconnect instead.
         long ask = (asked - heard > 0 ? asked : heard) + PING_AFTER_NANOS;
         yield ask - heard > IDLE_TIMEOUT_NANOS ? heard + IDLE_TIMEOUT_NANOS : ask;
       }
@@ -146,7 +150,8 @@ final class ReconnectPolicy {
   }
 
   /// Records that the peer has been heard from through another channel. A connection that is down,
-  /// or has been silent for longer than a keepalive takes, is then replaced immediately.
+  /// or has been silent for 1.5 s (a second until the keepalive, and half a second for its
+  /// response), is then replaced immediately.
   void heardElsewhere(long now) {
     boolean stuck =
         switch (state) {

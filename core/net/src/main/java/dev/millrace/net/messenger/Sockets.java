@@ -125,7 +125,8 @@ final class Sockets {
     socket.setRcvHWM(0);
     socket.setHandshakeIvl(HANDSHAKE_MILLIS);
     socket.setMaxMsgSize(Message.PIECE_BYTES + CURVE_BYTES);
-    // The limit above lets some lengths pass: see ReceiveLimiter.isFrame.
+    // JeroMQ's size check lets lengths of 2⁶³ and above pass. Allocate an empty frame for an
+    // invalid length. That isn't valid in CURVE, so ZeroMQ closes the connection.
     MsgAllocator bounded = bytes -> new Msg(ReceiveLimiter.isFrame(bytes) ? bytes : 0);
     socket.base().setSocketOpt(zmq.ZMQ.ZMQ_MSG_ALLOCATOR, bounded);
     socket.setCurveSecretKey(self.secretKey().toArray());
@@ -150,7 +151,8 @@ final class Sockets {
   ///
   /// @return whether a socket has a message
   boolean await(long millis) {
-    // The wakeup channel was registered first. The poller may report it without a wakeup.
+    // `poll` counts the ready items. Item 0 is the wakeup channel, which isn't a socket and may be
+    // reported even without a wakeup, so leave it out of the count.
     return poller.poll(millis) > (poller.pollin(0) ? 1 : 0);
   }
 

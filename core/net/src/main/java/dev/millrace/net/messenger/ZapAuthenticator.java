@@ -67,6 +67,9 @@ final class ZapAuthenticator {
     return frame.getMetadata().get(secretName + DOMAIN_SUFFIX);
   }
 
+  /// Answers all pending authentication requests. The frames of a response are: version, request
+  /// id, status (200 admits the peer, 400 rejects it), status text, user id, and the metadata that
+  /// ZeroMQ attaches to the connection's messages.
   void respondToAll() {
     for (List<Msg> request = Sockets.receive(socket);
         request != null;
@@ -92,6 +95,8 @@ final class ZapAuthenticator {
     return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
   }
 
+  /// Encodes one metadata property: a 1-byte length and the name, then a 4-byte length and the
+  /// value.
   private static byte[] property(String name, String value) {
     return ByteBuffer.allocate(1 + name.length() + Integer.BYTES + value.length())
         .put((byte) name.length())

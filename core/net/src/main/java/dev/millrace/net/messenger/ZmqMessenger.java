@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /// A [Messenger] that exchanges control messages between nodes over ZeroMQ, encrypted with its
 /// CURVE protocol. A single event loop thread owns all sockets, and other threads submit their
 /// messages to it. Requests use this process's outbound connection to a peer while that is open,
-/// and otherwise the peer's inbound connection. See decision 23.
+/// and otherwise the connection that the peer has opened to this process. See decision 23.
 ///
 /// Timeouts are lengthened while the machine is overloaded, through `Clock.paced` and
 /// `Clock.stretch`.
@@ -134,6 +134,9 @@ public final class ZmqMessenger implements Messenger {
     });
   }
 
+  /// Returns the session number for a new outbound connection. The numbers increase even across
+  /// restarts, so the peer can tell which connection is the newest. Until this process has been
+  /// assigned a generation, all of its connections get `NO_SESSION`.
   private long newSession() {
     return nextSession == LocalIdentity.NO_SESSION ? LocalIdentity.NO_SESSION : nextSession++;
   }
@@ -220,6 +223,8 @@ public final class ZmqMessenger implements Messenger {
     }
   }
 
+  /// Chooses the connection for a request, on the event loop. The outbound connection is used if it
+  /// is open, or if the peer has no inbound connection to fall back on.
   private void call(Identity peer, PendingRequest pendingRequest) {
     OutboundConnection outbound = outboundConnections.get(peer);
     if (outbound != null
@@ -250,6 +255,8 @@ public final class ZmqMessenger implements Messenger {
     sockets.closeAll();
   }
 
+  /// Runs the submitted tasks, and reads a batch of messages from each socket. If that drained all
+  /// sockets, sleeps until a message or task arrives, or an outbound connection's timer is due.
   private void runLoopIteration() {
     inbox.run();
     boolean idle = inbound == null || inbound.receive(BATCH);
@@ -261,6 +268,8 @@ public final class ZmqMessenger implements Messenger {
       sleep = Math.min(sleep, outbound.step() - now);
     }
     if (idle && sleep > 0) {
+      // Poll, unless a task has just arrived. If the poll returns with no message and no thread has
+      // sent a wakeup, pause briefly to avoid spinning (see `BACKOFF_NANOS`).
       if (inbox.fallAsleep()
           && !sockets.await(Math.ceilDiv(sleep, 1_000_000L))
           && inbox.isAsleep()) {

@@ -44,6 +44,9 @@ final class BalancerPermissions {
     }
   }
 
+  /// Whether a command changes nothing but jobs and their outputs. The `PIECES` bucket counts as
+  /// output, because it holds the results of jobs' first stages. A command that wraps another one
+  /// is allowed only if the inner command is.
   private static boolean changesJob(CatalogCommand<?> command) {
     return switch (command) {
       case CatalogCommand.AcceptJob _,
@@ -95,9 +98,11 @@ final class BalancerPermissions {
     };
   }
 
-  /// Whether a version is one of a job's outputs. The balancer commits the finished outputs of a
-  /// failing job individually. That is allowed, because it could also have published them with the
-  /// job.
+  /// Whether a version is a job's output: it records a job as its producer, and its id is derived
+  /// from that job's id.
+  ///
+  /// A balancer normally publishes outputs together with their job, but commits the finished
+  /// outputs of a failing job individually. Allowing that gives it no additional access.
   private static boolean isOutput(BucketName bucket, VersionId id, Stored stored) {
     return !bucket.equals(BucketName.CATALOG)
         && stored

@@ -63,9 +63,9 @@ final class CallBatches {
     }
   }
 
-  /// Sends a batch. If the node itself rejects the batch with NOT_LEADER or UNAVAILABLE, the calls
-  /// are sent one by one instead. A failure caused by an `IOException` means that the node didn't
-  /// respond, and is thrown.
+  /// Sends a batch. A node that doesn't serve batches rejects them with NOT_LEADER or UNAVAILABLE,
+  /// so after those errors the calls are sent individually. The exception is an error caused by an
+  /// `IOException`. It means that the node didn't respond at all, and is thrown.
   private List<Reply> send(NodeId node, List<Call> calls) {
     List<byte[]> requests = calls.stream().map(Call::request).toList();
     Duration within = Collections.min(calls.stream().map(Call::within).toList());

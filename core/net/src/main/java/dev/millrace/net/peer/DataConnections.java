@@ -51,7 +51,8 @@ public final class DataConnections implements AutoCloseable {
   }
 
   /// Returns the TLS context for connections to one node. It is cached, so that TLS sessions can be
-  /// resumed.
+  /// resumed. It accepts only that node, and only with the key that the cluster map lists for it,
+  /// if the map has one.
   public SSLContext context(NodeId node) {
     return contexts.computeIfAbsent(
         node,
@@ -63,6 +64,8 @@ public final class DataConnections implements AutoCloseable {
     return key.context(trust.apply(other -> other.isIn(view.map())).pinnedBy(view::map));
   }
 
+  /// Returns the connection pool for a member. If the member has restarted or changed its address,
+  /// its old pool is closed and replaced.
   ConnectionPool to(Member member) {
     if (closed) {
       throw new MillraceException(

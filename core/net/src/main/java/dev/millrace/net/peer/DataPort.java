@@ -40,9 +40,12 @@ public final class DataPort implements AutoCloseable {
 
   private static final String BYTES = "application/octet-stream";
 
-  /// Peers send their bodies without delay, but many may share a slow network link. Chunk requests
-  /// have their own, lower concurrency limit, so that other calls still get through when the disks
-  /// are slow.
+  /// Allows 4,096 connections and 2,048 concurrent requests. Chunk requests have their own, lower
+  /// concurrency limit, so that other calls still get through when the disks are slow.
+  ///
+  /// An idle connection is closed after 60 s. Peers send their bodies without delay, so a body may
+  /// pause for only 10 s. Many peers may share a slow network link, so the minimum rate is only
+  /// 4 KiB/s, and is enforced after the first 10 s.
   private static final HttpLimits LIMITS =
       new HttpLimits(
           HttpLimits.standard().headerBytes(),
@@ -141,6 +144,8 @@ public final class DataPort implements AutoCloseable {
     }
   }
 
+  /// Returns the handler for a connection that has been upgraded from HTTP to RPC. It checks the
+  /// peer's membership and roles again for each call.
   private CallHandler callsOf(Optional<Identity> peer) {
     return new CallHandler() {
       @Override

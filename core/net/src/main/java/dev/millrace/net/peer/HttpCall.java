@@ -16,7 +16,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 
-/// A single call to a member's data port. Not thread-safe.
+/// A single remote procedure call to a cluster member's data port. Not thread-safe.
+///
+/// The call uses an idle pooled connection if there is one. The member may have closed that
+/// connection, so if it fails before any response arrives, the call is resent on a new one. A new
+/// connection asks to upgrade from HTTP to a lighter RPC framing, and falls back to POST requests.
 ///
 /// If the member can't be reached or doesn't respond, the failure's cause is an `IOException`.
 final class HttpCall {
@@ -110,8 +114,8 @@ final class HttpCall {
       }
       MillraceException failure = Failure.read(body);
       if (sentBefore && failure.code().kind() != ErrorCode.Kind.USER) {
-        // The request was sent twice, and this failure only describes the second attempt. The first
-        // may have been executed, so report TIMEOUT.
+        // The request was sent twice. A `USER` error rejects the request itself, but any other
+        // describes only the second attempt. The first may have been executed, so report TIMEOUT.
         throw new MillraceException(
             ErrorCode.TIMEOUT, String.valueOf(failure.getMessage()), failure);
       }

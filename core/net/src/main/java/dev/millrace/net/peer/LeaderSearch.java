@@ -43,6 +43,7 @@ public final class LeaderSearch {
     A at(NodeId master, Duration atMost);
   }
 
+  /// The master that last accepted a call, and the version of the cluster map at that time.
   private record Found(NodeId master, long mapEpoch) {}
 
   private final ClusterView view;
@@ -117,9 +118,9 @@ public final class LeaderSearch {
   /// Returns the leader if it is working but this node can't reach it. No election will fix that,
   /// so the call fails without waiting.
   ///
-  /// The cluster map reveals this case. It shows this node as not responding, and the entry's
-  /// generation shows that it refers to this node's current run. Only a working leader can have
-  /// recorded that.
+  /// The leader is known to be working if the cluster map lists this node as not responding (its
+  /// liveness isn't `OPEN`), because only a working leader records that. The entry must have this
+  /// process's generation (start count), or it could date from before this node restarted.
   private Optional<Member> findPartitionedLeader(ClusterMap map) {
     return map.member(view.self())
         .filter(own -> own.liveness() != Liveness.OPEN && own.generation() == view.generation())
@@ -157,6 +158,7 @@ public final class LeaderSearch {
         message = String.valueOf(failure.getMessage());
       }
     }
+    // With fewer than half of the masters missing, the rest can still form a quorum.
     if (2 * missing.size() < masters.size()) {
       return missing.isEmpty()
           ? message

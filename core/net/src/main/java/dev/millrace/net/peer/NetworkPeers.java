@@ -47,7 +47,9 @@ public final class NetworkPeers implements Peers {
           .response()
           .read(send(node, procedure, procedure.request().write(request), within));
     } finally {
-      ReadScope.expire(); // The other node may know of newer writes.
+      // The response may reflect catalog writes that this node's replica hasn't applied yet. Make
+      // this thread's next catalog query wait until the replica is up to date.
+      ReadScope.expire();
     }
   }
 

@@ -39,6 +39,7 @@ public final class Procedures {
     }
   }
 
+  /// The handler for a control message type, with the service whose access rules apply to it.
   private record Received(Service service, Handler<Message, Message> handler) {}
 
   private final ClusterView view;

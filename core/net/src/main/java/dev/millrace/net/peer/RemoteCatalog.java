@@ -60,7 +60,7 @@ public final class RemoteCatalog implements Catalog {
   private final CommandSender sender;
   private final AtomicLong commandsServed = new AtomicLong();
 
-  /// The replica that answered the latest query, or 0 if it is unknown.
+  /// The random id of the replica that answered the latest query, or 0 if it is unknown.
   @GuardedBy("this")
   private long lastReplica;
 
@@ -148,6 +148,7 @@ public final class RemoteCatalog implements Catalog {
     R result = sender.execute(command);
     if (command instanceof CatalogCommand.DeleteBucket
         || command instanceof CatalogCommand.SetBucketPolicy) {
+      // Nodes cache buckets briefly. Don't return while one of them may still use the old entry.
       CachedBuckets.awaitExpiry();
     }
     return result;
@@ -163,8 +164,8 @@ public final class RemoteCatalog implements Catalog {
       if (e.code() != ErrorCode.UNSUPPORTED) {
         throw e;
       }
-      // A master that doesn't support key-value records can't have any, so answer these queries as
-      // empty.
+      // The master runs an older release. If it doesn't support key-value records, it can't have
+      // any, so queries for them get an empty result.
       return (R)
           switch (query) {
             case CatalogQuery.GetRecord _ -> Optional.empty();
@@ -272,9 +273,9 @@ public final class RemoteCatalog implements Catalog {
               e);
         }
         // The catalog's own rejections arrive as normal responses, so a `USER` error here means
-        // that the master refused the caller, perhaps because its cluster map is stale. Report
-        // TIMEOUT, because the refused request may have been a retry of a command that was
-        // executed.
+        // that the master refused the caller, perhaps because its cluster map is stale. The refused
+        // request may have been a retry of a command that was already executed. Report TIMEOUT,
+        // which tells the caller that the outcome is unknown.
         throw e.code().kind() == ErrorCode.Kind.USER ? as(ErrorCode.TIMEOUT, e) : e;
       }
     }

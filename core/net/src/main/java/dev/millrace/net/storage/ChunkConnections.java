@@ -28,6 +28,8 @@ final class ChunkConnections implements AutoCloseable {
     this.current = alwaysTls ? secure.orElseThrow() : plain;
   }
 
+  /// The pool for the next request. Unless `alwaysTls` was set, requests use plain HTTP until the
+  /// node demands TLS, which leads to [#changeToTls].
   ConnectionPool current() {
     return current;
   }

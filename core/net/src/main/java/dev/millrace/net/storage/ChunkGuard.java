@@ -33,7 +33,8 @@ final class ChunkGuard {
   /// the volume must still check that the epoch is current.
   ///
   /// @throws MillraceException UNAUTHENTICATED if the token or the signature is invalid or expired;
-  ///   ACCESS_DENIED if the token doesn't permit this request; UNAVAILABLE
+  ///   ACCESS_DENIED if the token doesn't permit this request; UNAVAILABLE if the key that verifies
+  ///   the token can't be fetched
   Admitted admit(SignedSummary.OfRequest request, Bytes token, String proof) {
     ChunkToken decodedToken =
         ChunkToken.decode(token.toArray()).orElseThrow(() -> invalidTokenError("it can't be read"));
@@ -66,6 +67,9 @@ final class ChunkGuard {
           case "DELETE" -> Operation.DELETE;
           default -> Operation.READ;
         };
+    // The token must be for this operation and volume, and allow a body of this size. A token for
+    // a single chunk (`only`) must be for this chunk, and doesn't cover batches, which could
+    // include others.
     boolean permitted =
         access.operation() == operation
             && request.chunk().volumeNumber() == access.volume().value()

@@ -30,7 +30,8 @@ final class ChunkHttp {
   /// Marks a background request that no user is waiting for.
   static final String REPAIR = "millrace-repair";
 
-  /// The progress value that tells the client to send a stream's body.
+  /// The progress value that tells the client to send a stream's body. A *stream* is a write whose
+  /// body follows only after the node has accepted the request.
   static final String ACCEPTED = "accepted";
 
   /// The response detail for a stream that wasn't stored, through no fault of the node.

@@ -60,7 +60,11 @@ final class ChunkRequest {
   private final Operation operation;
   private final ChunkId id;
   private final String detail;
+
+  /// The bytes that precede the chunks in the request body: a single chunk's recovery header, or
+  /// the table of a batch.
   private byte[] bodyPrefix = NOTHING;
+
   private List<EncryptedChunk> chunks = List.of();
   private @Nullable StreamBody stream;
   private byte[] target = NOTHING;
@@ -75,6 +79,7 @@ final class ChunkRequest {
   /// Whether this try has written all of [#chunks].
   private volatile boolean bodySent;
 
+  /// @param detail the request's parameters, such as `frames=0,4` (see [ChunkHttp#DETAIL])
   ChunkRequest(
       ChunkConnections connections,
       ChunkContext context,
@@ -139,6 +144,11 @@ final class ChunkRequest {
     }
   }
 
+  /// Makes one try: sends the request, and reads and verifies the response. After an `IOException`,
+  /// [#canRetry] says whether to try again.
+  ///
+  /// @param reuse whether an idle connection may be used. The node may have closed it, so a failure
+  ///   on it before any response can be retried
   private SignedSummary.OfResponse exchange(Grant grant, boolean reuse) throws IOException {
     ConnectionPool pool = connections.current();
     HttpConnection idle = reuse ? pool.takeIdle(true) : null;
@@ -162,9 +172,10 @@ final class ChunkRequest {
       reusable = response.keepsConnection() && (stream == null || stream.isSent());
       return responseSummary;
     } catch (IOException e) {
+      // A node that rejects the token closes the connection without reading the body, so its
+      // response may be lost. If the body couldn't be sent, assume that this is what happened.
       if (!bodySent && !canRetry) {
-        onTokenRejected(); // The node may have rejected the token.
-        // In that case, it closes the connection without reading the body.
+        onTokenRejected();
       }
       throw e;
     } finally {
@@ -248,6 +259,8 @@ final class ChunkRequest {
     }
   }
 
+  /// Reads interim (1xx) responses until the final one arrives. An interim response either reports
+  /// progress, or says that the node is ready for the stream's body.
   private HttpReply awaitResponse(
       HttpConnection connection, SignedSummary.OfRequest requestSummary, Grant grant)
       throws IOException {
@@ -270,6 +283,9 @@ final class ChunkRequest {
     canRetry = true;
   }
 
+  /// Reads the response body and checks the response's signature. An error from the node is passed
+  /// on only if it is signed. The exceptions are 401 (token rejected) and 426 (TLS required), which
+  /// only prepare a retry. Those two, and all unsigned responses, are thrown as an `IOException`.
   private SignedSummary.OfResponse verifyResponse(HttpReply response, long nonce, Grant grant)
       throws IOException {
     byte[] bytes = response.failed() ? new byte[MAX_ERROR_BODY_BYTES] : target;
@@ -282,6 +298,8 @@ final class ChunkRequest {
       }
     }
     String responseDetail = response.headers().getOrDefault(ChunkHttp.DETAIL, ChunkHttp.NO_DETAIL);
+    // A node that forwards a chunk signs its response before it has all the bytes, so it signs a
+    // CRC of 0. The bytes are verified later, against the CRC that the writer sends.
     boolean forwarded = !response.failed() && detail.startsWith(ChunkHttp.FORWARD);
     SignedSummary.OfResponse responseSummary =
         new SignedSummary.OfResponse(

@@ -255,6 +255,8 @@ public final class ChunkRoutes implements HttpHandler {
       }
     }
 
+    /// Stores one chunk. The body is the chunk's recovery header (metadata for `catalog rebuild`),
+    /// followed by its frames. The header's length is whatever the frames leave of the body.
     private void put() {
       Matcher detail = PLAIN.matcher(requestSummary.detail());
       int plainBytes = detail.matches() ? Integer.parseInt(detail.group(1)) : 0;
@@ -286,6 +288,8 @@ public final class ChunkRoutes implements HttpHandler {
       respondOk();
     }
 
+    /// Stores a streamed chunk. An *early* stream, which its writer is still receiving, may hold a
+    /// buffer for a long time. It is therefore declined unless this node has memory to spare.
     private void stream(StreamDetail detail) {
       int frames = EncryptedChunk.frameCount(detail.plainBytes());
       ChunkGuard.checkLength(
@@ -362,6 +366,8 @@ public final class ChunkRoutes implements HttpHandler {
       }
     }
 
+    /// Reads several chunks of one volume, whose ids the detail header lists. The response body is
+    /// the batch's table, followed by the chunks' frames.
     private void readBatch() {
       long volume = requestSummary.chunk().volumeNumber();
       List<ChunkId> ids =
@@ -387,6 +393,7 @@ public final class ChunkRoutes implements HttpHandler {
           out -> out.write(buffer, 0, length));
     }
 
+    /// Responds with a chunk's size and recovery header, or with an empty 200 if it doesn't exist.
     private void stat() {
       try (DiskAdmission.Permit _ = acquirePermit(false, 0)) {
         chunks

@@ -103,6 +103,9 @@ final class ChunkStreams {
       CRC32C crc = new CRC32C();
       crc.update(buffer, 0, encryptedBytes);
       Optional<Bytes> recovery = StreamTrailer.read(reports.body(), crc, request, admitted.grant());
+      // `recovery` is the chunk's recovery header from the trailer, or empty if verification
+      // failed. Forwarded frames may have been damaged by the preceding member, so that case counts
+      // as a failed delivery rather than an error.
       if (recovery.isEmpty() && detail.source().isPresent()) {
         return false;
       }
@@ -215,6 +218,8 @@ final class ChunkStreams {
       at += count;
     }
     while (at < encryptedBytes) {
+      // The disk is read in whole frames, but the loop above may have stopped in the middle of one.
+      // Skip the bytes that it has sent. The epoch is 0 because it matters only for writes.
       int skipped = at % frame.length;
       int count = chunks.read(ChunkContext.of(0), id, at / frame.length, 1, frame) - skipped;
       if (count <= 0) {

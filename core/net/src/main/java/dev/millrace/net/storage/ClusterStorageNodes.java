@@ -143,6 +143,8 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
   ///   long-lived grants
   public List<Grant> visitorGrants(List<ChunkUse> uses) {
     List<Grant> issued = grants.fetch(uses);
+    // Short-lived grants last seconds, and ordinary ones last `LIFETIME` (minutes), so half of
+    // `LIFETIME` tells them apart.
     long latestMillis = view.leaderMillis() + Grants.LIFETIME.toMillis() / 2;
     if (issued.stream()
         .map(grant -> ChunkToken.decode(grant.token().toArray()).orElseThrow())

@@ -31,7 +31,7 @@ public final class DiskAdmission {
   private static final int MAX_CALLS_PER_DISK = ChunkRoutes.MAX_REQUESTS / 2;
 
   /// The limit on *early* calls, which store a chunk that its writer is still receiving. It is half
-  /// of `MAX_CALLS`, because each early call causes a second call, in which the next node in the
+  /// of a disk's calls, because each early call causes a second call, in which the next node in the
   /// replication chain fetches the chunk.
   private static final int MAX_EARLY_CALLS = MAX_CALLS_PER_DISK / 2;
 
@@ -66,7 +66,11 @@ public final class DiskAdmission {
 
   private final BufferPool pool;
   private final Layout layout;
+
+  /// The size of each disk's share, in frames: the memory that the pool lends as large buffers,
+  /// less one large buffer for the other disks.
   private final int shareFrames;
+
   private final Map<DiskId, Semaphore> shares = new ConcurrentHashMap<>();
   private final AtomicInteger waitingPuts = new AtomicInteger();
   private final AtomicInteger earlyCalls = new AtomicInteger();
@@ -89,6 +93,8 @@ public final class DiskAdmission {
   Optional<Permit> admit(VolumeId volume, boolean write, int frames) {
     long endNanos = Clock.system().nanoTime() + TIMEOUT.toNanos();
     Size size = Size.of(frames);
+    // First take part of the disk's share, and then the buffer. If `diskFor` is empty, no share
+    // applies and there is nothing to release. `share` is empty only if the wait timed out.
     Optional<Registration> share =
         layout
             .diskFor(volume, write)
@@ -172,7 +178,7 @@ public final class DiskAdmission {
   }
 
   /// Returns how much of a disk's share a call uses. The minimum weight limits a disk to
-  /// `MAX_CALLS` concurrent calls.
+  /// `MAX_CALLS_PER_DISK` concurrent calls.
   private int weight(Size size) {
     return Math.max(size.frames(), Math.ceilDiv(shareFrames, MAX_CALLS_PER_DISK));
   }

@@ -95,10 +95,14 @@ public final class LeaseAndTokenService implements Registration {
         .toList();
   }
 
+  /// Returns the number of a storage node's current start, or 0 if the node is unknown. Tokens
+  /// record it, so that the node can reject those that were issued before it restarted.
   private int generation(NodeId node) {
     return view.map().member(node).map(Member::generation).orElse(0);
   }
 
+  /// Returns the key with which the calling storage node verifies tokens. Keys are numbered by the
+  /// hour, and only those of the previous, current and next hour are given out.
   private Bytes key(NodeId caller, TransferCalls.KeyName name) {
     long hoursAway = Math.abs((long) name.number() - TokenIssuer.keyNumber(clock.currentMillis()));
     TokenSecret current = secret.get();
@@ -110,6 +114,8 @@ public final class LeaseAndTokenService implements Registration {
     return current.issuer(lineage, clock).key(caller, name.number()).value();
   }
 
+  /// Leases a volume (a group of chunks stored on the same nodes) for the caller to write to. If no
+  /// volume is writable, the response has no volume and gives the reason.
   private LeaseResponse lease(NodeId caller, TransferCalls.LeaseRequest request) {
     try {
       VolumeLease lease = leases.openFor(caller, request.policy(), request.avoid());
@@ -129,6 +135,8 @@ public final class LeaseAndTokenService implements Registration {
     }
   }
 
+  /// Reports whether the given volumes have fewer copies than the policy requires, which of the
+  /// given chunks are lost, and whether any chunk in the cluster may be lost.
   private TransferCalls.ShortfallResponse shortfall(TransferCalls.ShortfallRequest request) {
     LostChunks losses = leases.losses();
     return new TransferCalls.ShortfallResponse(

@@ -56,6 +56,7 @@ public final class RemoteLeases implements VolumeLeases {
   private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
+  /// The cache key: one of the [#CACHED_LEASES_PER_POLICY] positions in a policy's rotation.
   private record Slot(StoragePolicy policy, int number) {}
 
   private record CachedLease(VolumeLease lease, long mapEpoch, long askedNanos) {}
@@ -164,6 +165,9 @@ public final class RemoteLeases implements VolumeLeases {
     return askForShortfall(policy, volumes, List.of()).shortfall();
   }
 
+  /// Makes the one call that answers three questions: whether `volumes` have fewer copies than
+  /// `policy` requires, which of `chunks` are lost, and whether any chunk at all may be lost.
+  /// Callers pass empty collections for the questions that they aren't asking.
   private TransferCalls.ShortfallResponse askForShortfall(
       StoragePolicy policy, Set<VolumeId> volumes, List<Extent> chunks) {
     return peers.callLeader(

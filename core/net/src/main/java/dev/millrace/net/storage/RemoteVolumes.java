@@ -87,8 +87,10 @@ public final class RemoteVolumes implements VolumeService {
         .chunks();
   }
 
-  /// Returns the chunks that the node actually stores in a volume. To keep the messages small, it
-  /// sends only hashes of the expected set, and the node responds with the differences.
+  /// Returns the chunks that the node actually stores in a volume. To keep the messages small, the
+  /// expected set is divided into 256 hash buckets, and only a hash of each is sent. The node
+  /// responds, page by page, with the contents of the buckets that differ, which then replace the
+  /// expected contents.
   @Override
   public ChunkSet census(VolumeId volume, ChunkSet expected) {
     List<Long> hashes = expected.hashes();

@@ -72,6 +72,7 @@ final class ReplayFilter {
   @GuardedBy("this")
   private long startMillis = Long.MAX_VALUE;
 
+  /// @param leaderMillis this node's estimate of the leader's time, by which tokens expire
   ReplayFilter(int maxNonces, int maxTokens, LongSupplier leaderMillis, Clock clock) {
     Check.that(maxNonces > maxTokens, "%d nonces for %d tokens", maxNonces, maxTokens);
     this.maxNonces = maxNonces;
@@ -90,6 +91,7 @@ final class ReplayFilter {
     long uptimeMillis =
         TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startNanos) + 1; // Rounded up.
     startMillis = Math.min(startMillis, nowMillis - uptimeMillis);
+    // A token's expiry time minus its lifetime is the time at which it was issued.
     if (untilMillis <= retiredThroughMillis || untilMillis - lifetime.toMillis() < startMillis) {
       return Verdict.RETIRED;
     }

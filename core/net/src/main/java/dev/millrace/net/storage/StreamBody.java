@@ -59,6 +59,11 @@ final class StreamBody {
     }
   }
 
+  /// Sends each frame as it becomes available, and then the trailer. Without `withFrames`, the
+  /// frames only go into the trailer's checksum. `sendChunk` and `endChunks` refer to HTTP's
+  /// chunked transfer encoding, not to stored chunks.
+  ///
+  /// @return false if the feed stalled
   private boolean send(
       HttpConnection connection, SignedSummary.OfRequest requestSummary, Grant grant)
       throws IOException {

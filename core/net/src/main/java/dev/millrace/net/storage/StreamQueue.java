@@ -41,7 +41,8 @@ final class StreamQueue {
 
   /// Runs a stream when it is its turn.
   ///
-  /// @throws MillraceException TIMEOUT also when an earlier stream times out during the wait
+  /// @throws MillraceException whatever `stream` throws; TIMEOUT if another stream to the same node
+  ///   times out while this one is waiting
   <T> T run(ChunkFeed feed, Supplier<T> stream) {
     enter(feed);
     boolean timedOut = false;

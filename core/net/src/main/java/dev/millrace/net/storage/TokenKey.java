@@ -44,6 +44,8 @@ public record TokenKey(Bytes value) {
         : Optional.empty();
   }
 
+  /// Derives the proof key from the signed token. The storage node can repeat this derivation, so
+  /// requests carry only the token, never the proof key.
   private Grant granted(byte[] signedToken) {
     return new Grant(Bytes.copyOf(signedToken), Bytes.copyOf(Hmac.of(value, signedToken, PROOF)));
   }

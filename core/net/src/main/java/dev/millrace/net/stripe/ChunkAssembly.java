@@ -27,6 +27,8 @@ public final class ChunkAssembly {
   /// @throws MillraceException if a node didn't respond, and the others didn't have enough
   public static Optional<EncryptedChunk> rebuild(
       ChunkId wanted, List<VolumePart> sources, StorageNodes nodes) {
+    // A shard's volume id encodes its policy and position. If `wanted` is a shard, reconstruct the
+    // whole chunk, split it again, and take the shard at that position.
     Optional<Shard> shard = Shard.in(wanted.volume());
     return fetch(wanted, sources, nodes)
         .map(whole ->
@@ -48,6 +50,8 @@ public final class ChunkAssembly {
           return whole;
         }
       } catch (MillraceException e) {
+        // Skip a source whose copy is damaged or missing. Any other failure leaves open whether
+        // the source has a good copy, so it is thrown if the remaining sources aren't enough.
         switch (e.code()) {
           case CORRUPT_DATA, IO_ERROR, NO_SUCH_KEY -> {}
           case INTERRUPTED -> throw e;
@@ -77,8 +81,8 @@ public final class ChunkAssembly {
     if (all.size() <= needed) {
       return all.size() == needed ? StripeCoder.join(all) : Optional.empty();
     }
-    // The first attempt failed, so some shard has wrong bytes despite valid checksums. Try leaving
-    // out each shard in turn.
+    // There are more shards than needed, so an earlier call failed to join them. Some shard must
+    // have wrong bytes despite valid checksums. Try leaving out each shard in turn.
     for (EncryptedChunk suspect : all) {
       Optional<EncryptedChunk> whole =
           StripeCoder.join(

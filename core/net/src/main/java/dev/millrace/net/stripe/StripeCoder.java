@@ -64,6 +64,10 @@ public final class StripeCoder {
     return cutInto(chunk, policy, buffers);
   }
 
+  /// Copies consecutive ranges of the chunk into the data shards, pads them with zeros to the
+  /// length of the first (the longest), and computes the parity shards. Each shard gets the same
+  /// header, which holds the size and checksum of the whole chunk.
+  ///
   /// @param buffers one buffer per shard. The first must already start with the first shard
   private static List<EncryptedChunk> cutInto(
       EncryptedChunk chunk, StoragePolicy.Erasure policy, byte[][] buffers) {
@@ -122,6 +126,7 @@ public final class StripeCoder {
     int[] sources = shards.stream().mapToInt(shard -> position(shard).index()).toArray();
     byte[][] inputs = shards.stream().map(shard -> padded(shard, longest)).toArray(byte[][]::new);
     byte[] encrypted = new byte[EncryptedChunk.encryptedLength(header.chunkBytes())];
+    // The chunk is the concatenation of its data shards, so restore them in order until it is full.
     byte[] part = new byte[longest];
     int at = 0;
     for (int index = 0; at < encrypted.length; index++) {

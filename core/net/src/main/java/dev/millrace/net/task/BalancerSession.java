@@ -24,6 +24,9 @@ import java.util.List;
 /// with *events*, such as task results. This class numbers both, so that each is applied exactly
 /// once and in order, even if messages are lost, duplicated or delayed. At most one batch of
 /// directives is unacknowledged at a time.
+///
+/// A new session begins whenever the balancer gives up on the host, for example because the host
+/// has restarted. The `epoch` identifies this balancer, and is higher for each of its successors.
 final class BalancerSession {
   /// How long a host may delay its acknowledgement, to send the results of short tasks with it.
   static final int LINGER_MILLIS = 2;
@@ -33,15 +36,18 @@ final class BalancerSession {
   static final int BATCH_ENTRIES = 512;
 
   /// The maximum number of directives that are queued for a host that hasn't responded in this
-  /// session. Further directives are dropped, which only makes the host keep some results for
-  /// longer.
+  /// session. Further directives are dropped. Such a host gets no new tasks, so its directives only
+  /// clean up after earlier ones, and dropping them just makes it keep some results for longer.
   static final int MAX_QUEUED_DIRECTIVES = 4096;
 
   private final long epoch;
   private final Deque<WorkerDirective> waiting = new ArrayDeque<>();
   private final List<WorkerDirective> unacknowledged = new ArrayList<>();
   private long session;
+
+  /// The random id of the host's process, or 0 until the host has responded in this session.
   private long hostProcessId;
+
   private long receivedEventCount;
   private long batch;
 
@@ -61,6 +67,8 @@ final class BalancerSession {
     return hostProcessId != 0;
   }
 
+  /// Returns a request for the host's events, which has batch number 0 and no directives. Once the
+  /// session is open, the host may hold the request for up to `POLL_MILLIS` until an event occurs.
   WorkerRequest poll() {
     return new WorkerRequest(
         epoch,
@@ -77,7 +85,7 @@ final class BalancerSession {
   }
 
   /// Starts the next batch, which must be resent for as long as [#awaitsAcknowledgement] returns
-  /// true.
+  /// true. All task orders in a batch must belong to one job, so it ends before another job's.
   WorkerRequest nextBatch() {
     Check.that(hasBatch(), "no batch");
     JobProgram job = null;
@@ -91,6 +99,7 @@ final class BalancerSession {
       }
       unacknowledged.add(waiting.removeFirst());
     }
+    // Let the host wait for results only if this batch starts tasks and holds up no other batch.
     int waitMillis = job != null && waiting.isEmpty() ? LINGER_MILLIS : 0;
     return new WorkerRequest(
         epoch, session, hostProcessId, receivedEventCount, ++batch, waitMillis, unacknowledged);
@@ -130,6 +139,8 @@ final class BalancerSession {
     if (status.taken() == batch) {
       unacknowledged.clear();
     }
+    // The host resends events until they are acknowledged. For example, if 7 have been received and
+    // the response starts after the first 5, its first 2 events are duplicates.
     List<WorkerEvent> fresh =
         status.events().stream().skip(receivedEventCount - status.skipped()).toList();
     receivedEventCount += fresh.size();

@@ -149,6 +149,7 @@ final class HostConnection implements Registration {
         exchange(batch, ACKNOWLEDGEMENT_TIMEOUT);
       } catch (MillraceException e) {
         if (e.code() == ErrorCode.INVALID_ARGUMENT) {
+          // Throwing for each order makes `withOrders` fail them all, and keep other directives.
           batch =
               withOrders(
                   batch,
@@ -204,8 +205,9 @@ final class HostConnection implements Registration {
     try {
       Optional<MillraceException> rejection = rejection(result.job(), result.report().result());
       if (rejection.isPresent()) {
-        // ACCESS_DENIED means that the result lists chunks that aren't the task's own. Those must
-        // not be freed, so release the attempt instead of discarding it.
+        // Discarding an attempt makes the worker free its result's chunks, whereas releasing it
+        // keeps them. ACCESS_DENIED means that the result lists chunks that aren't the task's own,
+        // which must not be freed.
         blockingSession.add(
             rejection.get().code() == ErrorCode.ACCESS_DENIED
                 ? new WorkerDirective.Release(result.worker(), List.of(attempt))

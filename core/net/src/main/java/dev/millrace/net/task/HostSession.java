@@ -30,6 +30,7 @@ final class HostSession {
   /// The approximate size at which a response is full.
   static final long RESPONSE_BYTES = 2 * ByteUnits.MIB;
 
+  // The estimated sizes of an event, and of each program that a worker's offer lists.
   private static final int EVENT_BYTES = 512;
   private static final int ENTRY_BYTES = 128;
 
@@ -41,10 +42,16 @@ final class HostSession {
   /// The attempts whose completion the balancer is waiting for, mapped to their workers.
   private final Map<AttemptId, NodeId> inFlight = new HashMap<>();
 
+  /// How many of the session's events the balancer has acknowledged. They have left the queue.
   private long acknowledgedCount;
+
+  /// How many of the session's events have been sent at least once, including acknowledged ones.
   private long sent;
+
   private long lastExecutedBatch;
 
+  /// @param epoch identifies the balancer, and is higher for each of its successors
+  /// @param number the session's number within that epoch
   HostSession(long epoch, long number) {
     this.epoch = epoch;
     this.number = number;
@@ -113,7 +120,8 @@ final class HostSession {
     return offers.containsKey(worker) && inFlight.putIfAbsent(attempt, worker) == null;
   }
 
-  /// Passes a report on, if the balancer waits for it.
+  /// Queues a worker's report, if the balancer is waiting for that attempt. Every report ends its
+  /// attempt except `LeftSlot`, which only says that another task may start.
   void report(NodeId worker, TaskReport report) {
     if (worker.equals(inFlight.get(report.attempt()))) {
       unacknowledgedEvents.add(new WorkerEvent.Reported(worker, report));
@@ -132,6 +140,10 @@ final class HostSession {
     return acknowledgedCount + unacknowledgedEvents.size() > sent;
   }
 
+  /// Builds a response with as many unacknowledged events as fit, including those that were sent
+  /// before. The attempts' progress is included only if all events fit.
+  ///
+  /// @param process the random id of this process, by which the balancer detects a restart
   WorkerStatus response(long process, List<TaskStatus> progress) {
     List<WorkerEvent> events = new ArrayList<>();
     long bytes = 0;

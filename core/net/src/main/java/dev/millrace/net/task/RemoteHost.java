@@ -95,6 +95,8 @@ final class RemoteHost {
     if (absent) {
       loseWorkersAndRestartSession("the cluster has lost its node");
     }
+    // A node that isn't `SERVING` is being drained, and its workers take no new tasks. Whenever
+    // that changes, announce their offers again.
     if (draining != (member.standing() != Standing.SERVING)) {
       draining = !draining;
       for (RemoteWorker worker : workers.values()) {
@@ -106,7 +108,8 @@ final class RemoteHost {
   }
 
   /// Processes a response from the host. Most events are passed straight to the balancer. The
-  /// exception is a task result whose output is stored in chunks, which must be verified first.
+  /// exception is a task result whose output is stored in chunks, which is held back until those
+  /// chunks are known to belong to the task.
   ///
   /// @return the results that refer to chunks. The caller must verify them, and then pass them to
   ///   [#report]
@@ -189,6 +192,8 @@ final class RemoteHost {
         existing != null
             ? existing
             : new RemoteWorker(offer, held, shared.transport(), blockingSession::add);
+    // A host may offer its own worker, and foreign workers (external programs or volunteers that
+    // are connected to it). A foreign worker must not use the id of a cluster member.
     boolean belongsToHost =
         offer.host().equals(id)
             && !(offer.foreign() && shared.view().map().member(offer.node()).isPresent());

@@ -60,12 +60,15 @@ final class RemoteWorker implements Worker {
   @GuardedBy("this")
   private final Map<AttemptId, HeldAttempt> finishedAttempts = new LinkedHashMap<>();
 
+  /// Whether a report is being passed to the balancer, which [#close] must wait for.
   @GuardedBy("this")
   private boolean reporting;
 
   @GuardedBy("this")
   private boolean closed;
 
+  /// @param inventory the running and finished attempts that the worker holds from earlier
+  ///   balancers
   /// @param directiveQueue queues a directive, and does not block
   RemoteWorker(
       WorkerOffer offer,
@@ -205,6 +208,7 @@ final class RemoteWorker implements Worker {
     offer = other;
   }
 
+  /// Starts or stops draining. While the worker is draining, its offer accepts no new tasks.
   void drain(boolean drained) {
     draining = drained;
   }
@@ -275,7 +279,7 @@ final class RemoteWorker implements Worker {
 
   /// Marks the worker as lost, so that it accepts no further orders or reports. If the worker
   /// returns, it is told to discard its unreported attempts, and to release the results that the
-  /// balancer already has.
+  /// balancer already has. Discarding frees an attempt's chunks, whereas releasing keeps them.
   synchronized void markLost() {
     discard(List.copyOf(inFlight.keySet()));
     release(List.copyOf(finishedAttempts.keySet()));

@@ -77,6 +77,8 @@ public final class TaskTransport {
       response =
           messenger.get().call(peer, new Message(TaskEnvelope.header(request), body), timeout);
     } catch (MillraceException e) {
+      // The response didn't fit into a control message. It is ready, so ask for it again without a
+      // wait. The host doesn't execute a resent batch twice.
       if (e.code() == ErrorCode.TOO_LARGE) {
         return overDataPort(
             host, TaskEnvelope.body(request.withoutWait(), Encoding.PROTOBUF), LARGE_BODY_TIMEOUT);

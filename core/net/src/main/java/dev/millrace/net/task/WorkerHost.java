@@ -69,9 +69,13 @@ public final class WorkerHost implements Registration {
   @GuardedBy("lock")
   private HostSession session = new HostSession(0, 0);
 
+  /// The number of batch requests that are waiting on [#allAttemptsFinished]. While there are any,
+  /// polls aren't woken, because the batch's response will carry the new events.
   @GuardedBy("lock")
   private int waitingBatches;
 
+  /// The epoch of the first balancer that this process served, or 0. Offers carry it, so that a
+  /// later balancer can tell that this process survived the attempts of that epoch and later ones.
   @GuardedBy("lock")
   private long firstEpoch;
 
@@ -237,6 +241,8 @@ public final class WorkerHost implements Registration {
     }
   }
 
+  /// Starts an attempt, unless the session already has it in flight. The attempt is reported as
+  /// failed if the session has too many in flight (more than `PLACES`), or the worker refuses it.
   private static void start(HostSession current, Worker worker, WorkerDirective.Start start) {
     AttemptId attempt = start.order().attempt();
     if (current.begin(start.worker(), attempt)

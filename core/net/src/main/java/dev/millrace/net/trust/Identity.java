@@ -49,6 +49,7 @@ public record Identity(ClusterId cluster, NodeId node, Bytes curveKey) {
       if (extension == null) {
         throw notOfANode(certificate, null);
       }
+      // X.509 wraps each extension's value in an octet string, and this value is itself one.
       byte[] value = ASN1OctetString.getInstance(extension).getOctets();
       byte[] curveKey = ASN1OctetString.getInstance(value).getOctets();
       if (curveKey.length != CURVE_KEY_BYTES) {

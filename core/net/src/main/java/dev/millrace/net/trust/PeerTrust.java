@@ -33,7 +33,11 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /// no revocation lists: a removed node is simply no longer admitted. Thread-safe.
 public final class PeerTrust extends X509ExtendedTrustManager {
   private final X509Certificate authority;
+
+  /// The date as of which a certificate is validated. Returning the certificate's own expiry date
+  /// makes it acceptable whatever the current time is.
   private final Function<X509Certificate, Date> validationDate;
+
   private final Predicate<Identity> admitted;
   private final BiPredicate<NodeId, Bytes> keyMatches;
 
@@ -79,6 +83,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
   /// revoke it. To do this, it is validated as of its own expiry date. A wrong clock therefore
   /// doesn't disconnect a node.
   public PeerTrust pinnedBy(Supplier<ClusterMap> map) {
+    // An empty `tlsKey` means that the map has no pinned key for that member.
     return new PeerTrust(
         authority,
         certificate ->
