@@ -178,9 +178,9 @@ final class ApiClient implements NodeDispatcher {
   ///
   /// @param shared whether to offer such a local file. If false, even a node on this machine sends
   ///   the content immediately
-  Reply download(Call call, boolean shared) {
+  Reply download(Call call, boolean offerLocalFile) {
     Call local =
-        !shared || call.method().equals("HEAD")
+        !offerLocalFile || call.method().equals("HEAD")
             ? call
             : call.with("Transfer-Encoding", "chunked")
                 .with(ApiNames.SHARED_FILE, ApiNames.NAMED_LATER);
