@@ -9,20 +9,22 @@ import java.util.Arrays;
 public sealed interface TransferLine {
   /// The progress of the transfer.
   ///
-  /// @param bytes read or written so far
+  /// @param bytes the total number of bytes read or written so far
   record Moved(long bytes) implements TransferLine {}
 
-  /// The node has read the whole file. It stores the file once the request body ends, and stores
-  /// nothing if the connection breaks instead.
+  /// In an upload, the node has read the whole file. The client has kept its request body open so
+  /// far, and confirms the upload by ending it. The node then stores the file. It stores nothing if
+  /// the connection breaks instead.
   ///
   /// @param bytes the total number of bytes read
   record Read(long bytes) implements TransferLine {}
 
-  /// The node could not write to the file.
+  /// In a download, the node could not write to the client's file.
   ///
   /// @param why the operating system's error message
   record Unwritable(String why) implements TransferLine {}
 
+  /// The transfer has succeeded, and `version` is the version that was stored or downloaded.
   record Done(ObjectInfo version) implements TransferLine {}
 
   record Failed(MillraceException why) implements TransferLine {}

@@ -69,6 +69,8 @@ public final class VersionJson {
     return json.flag("deleteMarker") ? marker(json) : object(json);
   }
 
+  /// Decodes a file version. The JSON omits the last two fields, `nullVersion` and `origin`, so
+  /// they are always false and empty, here and in [#marker].
   public static ObjectInfo object(JsonObject json) {
     return new ObjectInfo(
         new BucketName(json.text("bucket")),

@@ -36,14 +36,14 @@ import java.util.zip.ZipOutputStream;
 /// versions that were current when the folder was listed, under their paths relative to the prefix.
 /// No entry name is absolute or contains `..`. Not thread-safe, and must be closed.
 public final class FolderZip implements AutoCloseable {
-  /// The archive's central directory stays in memory until the end. Each file is estimated as the
-  /// length of its key plus this overhead.
+  /// The archive's central directory (its list of entries) stays in memory until the end. That
+  /// memory is estimated in characters: each file costs the length of its key plus this overhead.
   private static final int ENTRY_CHARS = 100;
 
   /// The memory budget for one archive, which is enough for 100,000 files with 100-character keys.
   private static final int ARCHIVE_CHARS = 20_000_000;
 
-  /// The memory that all archives of this process share.
+  /// The memory budget that all archives of this process share, with one permit per character.
   private static final Semaphore MEMORY = new Semaphore(ARCHIVE_CHARS * 3 / 2);
 
   private static final int BUFFER_BYTES = 64 << 10;
@@ -54,10 +54,16 @@ public final class FolderZip implements AutoCloseable {
   /// @param version the version of a file, or empty for the current one
   public record Part(String name, KeyScope scope, Optional<VersionId> version) {}
 
+  /// One entry of the archive.
+  ///
+  /// @param naming converts the version's key to its path in the archive
+  /// @param folder whether the version is a folder marker: an empty object whose key ends with `/`
   private record Member(
       ObjectRef version, UnaryOperator<String> naming, long modifiedMillis, boolean folder) {
     String path() {
       String path = naming.apply(version.key().value());
+      // A key can end with `/` and still have content. ZIP treats such a name as a folder, so the
+      // content is stored as a file named `_` in that folder.
       return path.endsWith("/") && !folder ? path + "_" : path;
     }
   }
@@ -152,6 +158,7 @@ public final class FolderZip implements AutoCloseable {
   }
 
   private void add(BucketName bucket, UnaryOperator<String> naming, Listed listed) {
+    // Skip the marker of the folder that becomes the archive's root, whose name would be empty.
     if (!(listed.folderMarker() && naming.apply(listed.key().value()).isEmpty())) {
       reserve(ENTRY_CHARS + listed.key().value().length());
       long modified =
@@ -196,6 +203,8 @@ public final class FolderZip implements AutoCloseable {
       Set<String> folders = new HashSet<>();
       for (int i = 0; i < members.size(); i++) {
         Member member = members.get(i);
+        // `EntryNames` makes file names unique, but two folders can get the same name. ZIP allows
+        // each name only once.
         if (member.folder() && !folders.add(names.get(i))) {
           continue;
         }
@@ -222,8 +231,8 @@ public final class FolderZip implements AutoCloseable {
     reservedChars = 0;
   }
 
-  /// A ZIP stream that can end without `close`, which would write the directory even after a
-  /// failure.
+  /// A ZIP stream whose deflater can be freed with `release` instead of `close`. Calling `close`
+  /// would write the central directory even after a failure.
   private static final class Archive extends ZipOutputStream {
     Archive(OutputStream sink) {
       super(sink);

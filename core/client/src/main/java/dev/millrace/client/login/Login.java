@@ -29,14 +29,17 @@ public record Login(URI server, String user, BearerToken token) {
 
   /// Parses and normalises a server address that a user typed. The result always has a port, and
   /// uses `http` only for loopback. If there is no scheme, the port defaults to the API's. A path
-  /// is allowed, for servers behind a proxy.
+  /// is allowed, for servers behind a proxy. For example, `lab.example/store` becomes
+  /// `https://lab.example:9001/store`, and `http://lab.example` becomes `https://lab.example:443`.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
   public static URI server(String text) {
+    // Drop a trailing slash, and split off the path at the first slash that isn't part of `://`.
     String[] parts = text.replaceFirst("/$", "").split("(?<![:/])(?=/)", 2);
     String typed = parts[0].toLowerCase(Locale.ROOT);
     String path = parts.length > 1 ? parts[1] : "";
     String authority = typed.replaceFirst("^https?://", "");
+    // Add the default port only if the user typed neither a port nor a scheme.
     String port =
         authority.matches(".*:\\d+") || !authority.equals(typed) ? "" : ":" + DEFAULT_PORT;
     // Keep the typed scheme only for a loopback address, and use HTTPS otherwise. The error message

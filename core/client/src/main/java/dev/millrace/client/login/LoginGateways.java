@@ -34,10 +34,15 @@ import java.util.stream.Stream;
 /// certificate. Trusting the cluster's certificate authority wouldn't be safe, because it also
 /// certifies workers and storage nodes.
 ///
-/// The list is kept in the file `login-gateways` in the user's data directory. The file has a line
-/// for each gateway. It also holds the hash of the login's token, the time of the last update, and
-/// the gateway to try first. If the named server has left the cluster, its certificate is recorded
-/// as removed.
+/// The list is cached in the file `login-gateways` in the user's data directory. Each line has a
+/// name and a value:
+///
+/// - `https://HOST:PORT`, once for each gateway: the fingerprint of its certificate.
+/// - `token-sha256`: the hash of the token of the login that the list belongs to.
+/// - `updated`: the time of the last attempt to update the list.
+/// - `preferred`: the gateway to try first, which is the one that last responded.
+/// - `removed`: the fingerprint that the user accepted for the named server, if that server has
+///   since left the cluster.
 final class LoginGateways implements GatewaySource {
   static final String FILE = "login-gateways";
 
@@ -54,6 +59,7 @@ final class LoginGateways implements GatewaySource {
   private final Clock clock;
   private final String tokenHash;
 
+  /// The lines of the file, by name.
   @GuardedBy("this")
   private final Map<String, String> entries;
 
@@ -78,6 +84,8 @@ final class LoginGateways implements GatewaySource {
             .distinct()
             .toList();
     String preferred = entries.getOrDefault(PREFERRED, "");
+    // Move the preferred gateway to the front. The named server is marked as the caller's `own`
+    // gateway, so that calls about a single node, such as adding a disk, go to it.
     return Stream.concat(all.stream().filter(it -> it.toString().equals(preferred)), all.stream())
         .distinct()
         .map(it ->
@@ -127,6 +135,8 @@ final class LoginGateways implements GatewaySource {
     if (!isNamedServer
         || fingerprint.text().equals(entries.get(REMOVED))
         || !accepted.map(fingerprint::equals).orElseGet(presented::publiclyTrusted)) {
+      // The error says that the certificate has changed if a specific one was expected, either
+      // from the gateway list or because the user accepted it.
       throw CertificateTrust.refusal(address, fingerprint, !isNamedServer || accepted.isPresent());
     }
   }
@@ -174,6 +184,8 @@ final class LoginGateways implements GatewaySource {
             .ifPresent(url -> current.put(url, Fingerprint.parse(gateway.fingerprint()).text()));
       }
     } finally {
+      // Save even after a failure, so that the file has the time of this attempt and the preferred
+      // gateway.
       save(current);
     }
   }

@@ -43,8 +43,8 @@ public final class AccessKeyOperations {
   /// Access keys, newest first.
   ///
   /// @param endpoint the URL of this gateway's S3 endpoint
-  /// @param ended the keys that a restore invalidated, and that have not been recreated or revoked
-  ///   since
+  /// @param ended the keys that stopped working when the store was restored from a backup, and that
+  ///   have not been recreated or revoked since
   public record AccessKeys(List<AccessKey> keys, String endpoint, List<AccessKey> ended) {
     public AccessKeys(List<AccessKey> keys, String endpoint) {
       this(keys, endpoint, List.of());

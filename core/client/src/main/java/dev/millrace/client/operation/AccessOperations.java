@@ -79,10 +79,10 @@ public final class AccessOperations {
       rights = Collections.unmodifiableSet(new TreeSet<>(rights));
     }
 
-    /// Whether this entry should still be reviewed after `accounts` have lost their permissions. A
-    /// suspended entry needs no review. An active entry needs one if it gives one of those accounts
-    /// access. It also needs one if it is a policy or an ACL, because one of those accounts may
-    /// have set it.
+    /// Whether to warn an administrator about this entry, after they have revoked the permissions
+    /// of `accounts`. A suspended entry needs no warning. An active entry needs one if it still
+    /// gives one of those accounts access. It also needs one if it is a bucket policy or an ACL,
+    /// public or not, because one of those accounts may have set it and it stays in effect.
     public boolean remainsAfter(List<String> accounts) {
       return suspended.isEmpty()
           && (accounts.contains(who)

@@ -28,7 +28,8 @@ public final class AnalysisOperations {
   /// @param path the folder for the result, without a trailing `/`
   /// @param inputs the recording's files, with the main file first
   /// @param template a template's JSON, or the name of a built-in template
-  /// @param volunteers absent to use no volunteers
+  /// @param volunteers how the job may use volunteers, which are PCs outside the cluster that
+  ///   contribute CPU time. Absent to use none
   public record Start(
       BucketName bucket,
       ObjectKey path,
@@ -108,6 +109,8 @@ public final class AnalysisOperations {
   /// Identifies an analysis by its result folder. Requires permission to delete the result.
   public record OfResult(BucketName bucket, ObjectKey path) {}
 
+  /// Who can use a template: everyone if it comes with Millrace or is shared, and otherwise only
+  /// its owner.
   public enum Scope {
     BUILT_IN,
     SHARED,

@@ -17,17 +17,23 @@ public final class AttentionOperations {
   /// The maximum number of items that one call can mark as seen.
   public static final int MOST_MARKED = 500;
 
-  /// What an item is about. Items are listed in this order. `NEEDS_LOOK` is a recording that needs
-  /// review, and `NOT_JUDGED` is one that couldn't be assessed.
+  /// What an item is about. Items are listed in this order.
   public enum Topic {
+    /// A recording that needs review.
     NEEDS_LOOK,
+    /// An analysis that stopped with a question for the user.
     QUESTION,
     FAILED_ANALYSIS,
+    /// A recording that was analysed, but couldn't be assessed.
     NOT_JUDGED,
+    /// A blocked rule. A rule runs a program for each new file in a folder.
     STOPPED_RULE,
     FAILED_JOB,
+    /// A file or folder that another account has shared with the caller.
     SHARE,
+    /// Files that have arrived through one of the caller's upload links.
     UPLOAD,
+    /// One of the caller's upload links that has run out of space.
     FULL_LINK
   }
 
@@ -90,7 +96,8 @@ public final class AttentionOperations {
   /// The analysis that a job produced.
   ///
   /// @param path the result folder, or the recording's key if `ofRecording` is true
-  /// @param ofRecording whether the caller reads the result through [ResultOperations]
+  /// @param ofRecording true if the caller may not read the result folder. The caller must then
+  ///   request the result by the recording's key, through [ResultOperations]
   /// @param item the id of its attention item, while that is on the caller's list
   public record Finding(
       BucketName bucket,

@@ -87,9 +87,10 @@ public final class AuditOperations {
   /// deletes them.
   public record AuditRule(Optional<Long> keepMillis) {}
 
-  /// A request to verify the hash chain.
+  /// A request to verify the audit log's hash chain, which reveals altered or missing entries.
   ///
-  /// @param head an earlier [Verification#head], which the chain must still contain
+  /// @param head the [Verification#head] of an earlier verification, which the chain must still
+  ///   contain
   public record VerifyAudit(Optional<String> head) {}
 
   /// The result of verifying the audit log's hash chain.

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Operations for backing up the whole store. A target is identified by its address: either the
-/// absolute path of a folder on a master, or `http[s]://HOST[:PORT]/BUCKET[/PREFIX]`.
+/// absolute path of a folder on a master, or `http[s]://HOST[:PORT]/BUCKET[/PREFIX]`. Each backup
+/// adds a snapshot to the target, and the target's recovery key is needed to restore from it.
 public final class BackupOperations {
 
   /// A request to add a backup target.
@@ -19,8 +20,9 @@ public final class BackupOperations {
   /// @param recoveryKey needed for a target that already has backups of this store
   /// @param disk a name for the disk that is now mounted at this path, if several disks take turns
   ///   there
-  /// @param keepFiles whether to add an existing target even though it records that some files
-  ///   still in this store were erased
+  /// @param keepFiles a target that already has backups records which files were erased. If this
+  ///   store still has any of those files, as it can after a restore, the target is refused unless
+  ///   `keepFiles` is true. New snapshots then include those files
   public record AddTarget(
       String target,
       Map<String, String> variables,
@@ -243,11 +245,13 @@ public final class BackupOperations {
 
   public record OfBackupTask(String id) {}
 
-  /// A restored store that is paused until an administrator confirms the restore.
+  /// A store that was restored from a snapshot. Expiry, automatic work and alerts are paused until
+  /// an administrator confirms the restore with [#RESUME].
   ///
   /// @param filled whether the files have been copied back from the target. It is false while a
   ///   cluster still has to do that
-  /// @param suspended the first 1,000 accounts and buckets whose access is disabled
+  /// @param suspended the first 1,000 accounts that the restore has disabled, and buckets whose
+  ///   policies and ACLs it has disabled
   public record PausedStore(
       String target,
       String snapshot,
@@ -293,7 +297,7 @@ public final class BackupOperations {
   /// Confirms a restore.
   ///
   /// @param restoreAccess whether to re-enable the accounts and buckets in [PausedStore#suspended]
-  /// @param dryRun only reports what would expire
+  /// @param dryRun leaves the store paused, and only reports what would expire once it is resumed
   public record ResumeStore(boolean restoreAccess, Optional<Boolean> dryRun) {
     public ResumeStore(boolean restoreAccess) {
       this(restoreAccess, Optional.empty());

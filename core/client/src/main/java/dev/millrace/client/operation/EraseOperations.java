@@ -27,8 +27,8 @@ public final class EraseOperations {
     }
   }
 
-  /// A request to erase files. Fails with NO_SUCH_KEY if nothing is found, unless `upTo` is
-  /// POSSIBLE.
+  /// A request to erase files. Fails with NO_SUCH_KEY if nothing is found in the store, unless the
+  /// erasure must still be applied to backups. That is always the case if `upTo` is POSSIBLE.
   ///
   /// @param target the file or folder to erase
   /// @param upTo the last group to destroy. For example, MIXED destroys OWN and MIXED items

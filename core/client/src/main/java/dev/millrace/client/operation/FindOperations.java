@@ -48,7 +48,9 @@ public final class FindOperations {
       return new Find(words, in, kind, sinceMillis, beforeMillis, from, most, deleted);
     }
 
-    /// Whether a match has the kind and the time that are asked for.
+    /// Whether a match passes the `kind`, `sinceMillis` and `beforeMillis` filters. An absent
+    /// filter accepts everything. A match without a time, such as a folder, passes only if both
+    /// time filters are absent.
     public boolean accepts(Match match) {
       return kind.orElse(match.kind()) == match.kind()
           && match

@@ -16,7 +16,8 @@ public final class FirstDayOperations {
   /// @param keyNumber the number of the current master key
   /// @param keySaved whether someone has confirmed a backup copy that includes this key
   /// @param publicUrl the base URL of this gateway's links
-  /// @param hidden whether someone has since dismissed the checklist
+  /// @param hidden whether the person who confirmed that copy also dismissed the checklist. Like
+  ///   `keySaved`, it becomes false again when the master key is rotated
   public record FirstDay(
       Optional<String> keyFile,
       int keyNumber,

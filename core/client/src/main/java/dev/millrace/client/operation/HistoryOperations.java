@@ -15,7 +15,8 @@ import java.util.Optional;
 
 /// Operations that report the parts of a file's history that a listing doesn't show, such as moves
 /// and permanently deleted versions. Restoring files to an earlier point in time needs this
-/// information. The responses omit names that the caller may not read.
+/// information. The *requested time* below is that point in time, which a request passes as
+/// `sinceMillis`. The responses omit names that the caller may not read.
 public final class HistoryOperations {
   /// The maximum number of keys or versions in one request.
   public static final int BATCH = 100;
@@ -27,8 +28,8 @@ public final class HistoryOperations {
   /// audit log doesn't record are omitted.
   public record Authors(Map<String, String> byVersion) {}
 
-  /// Asks for the keys under `prefix` that a file has been moved to or from, together with its
-  /// versions, since `sinceMillis`.
+  /// Asks for the keys under `prefix` that a file has been moved to or from since `sinceMillis`.
+  /// Only moves that took the file's versions along are included.
   ///
   /// @param arrivals true for the keys that files were moved to, and false for the keys that they
   ///   were moved from
@@ -47,7 +48,7 @@ public final class HistoryOperations {
   public record OfPast(BucketName bucket, List<ObjectKey> keys, long sinceMillis) {}
 
   /// Describes a file that was moved away from a key, together with its versions, after the
-  /// requested time.
+  /// requested time. "The key" below is the old one.
   ///
   /// @param to the new `BUCKET/KEY`, or a description if the caller may not read that location
   /// @param existed whether the key had a current file at the requested time
@@ -68,12 +69,15 @@ public final class HistoryOperations {
   ///
   /// @param formerNames the previous names of entries that were moved here, formatted like
   ///   [Departure#to]
-  /// @param gaps the gap directly before each entry, that is, a period whose versions have been
-  ///   permanently deleted. A gap that starts at time 0 is only suspected. The map key
-  ///   [HistoryGap#UNRECORDED] means that the history started before gaps were recorded
+  /// @param gaps the periods whose versions have been permanently deleted, each under the id of
+  ///   the entry that follows it. If the oldest entry was stored before Millrace began to record
+  ///   gaps, an older version may have been deleted without a trace. Such a suspected gap starts
+  ///   at time 0. It is under the entry's id if a retention rule could explain it, and otherwise
+  ///   under [HistoryGap#UNRECORDED]
   /// @param renamedFrom the old name, if the file was moved here without its history and the source
   ///   version no longer exists
-  /// @param misdated whether the first entry after the requested time is dated in the future
+  /// @param misdated whether the first entry after the requested time is dated in the future. Its
+  ///   real age is then unknown, so a restore can't tell which version was current at that time
   public record Past(
       Map<String, String> formerNames,
       Optional<Departure> departure,

@@ -51,6 +51,8 @@ public final class ImportOperations {
   public record HistoryPage(List<HistoryEntry> entries, boolean last) {}
 
   /// A request to add a delete marker that exists at the source, keeping its original id and date.
+  ///
+  /// @param order the marker's id and date at the source, and the entry that it must follow
   public record ImportedMarker(BucketName bucket, ObjectKey key, VersionId id, ImportOrder order) {}
 
   /// A request to make the version `id` the key's newest version, in place of `current`.
@@ -76,7 +78,9 @@ public final class ImportOperations {
   /// @param source the source bucket's name
   /// @param settings a `SourceSettings` as JSON
   /// @param skipped the settings to leave unchanged
-  /// @param shared whether the bucket has files that were not imported
+  /// @param shared whether the bucket also has files that were not imported. If so, a setting that
+  ///   could remove, lock or publish those files is not copied
+  /// @param dialect whether the source's bucket policy has AWS or MinIO semantics; absent for AWS
   public record SettingsImport(
       BucketName bucket,
       String source,

@@ -33,8 +33,10 @@ public final class MinioUserOperations {
 
   /// A MinIO service account, which is an additional access key for a user.
   ///
-  /// @param ofUser whether `parent` is a user in the imported archive. If not, it must be the id of
-  ///   an administrator's key
+  /// @param parent the name of the MinIO user that owns the key
+  /// @param ofUser whether `parent` is one of the users in MinIO's export archive, which omits the
+  ///   root user. If not, `parent` must be the id of a Millrace administrator's access key, and the
+  ///   imported key belongs to that administrator
   public record ServiceAccount(
       String accessKey,
       String secretKey,

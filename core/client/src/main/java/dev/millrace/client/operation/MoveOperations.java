@@ -54,9 +54,11 @@ public final class MoveOperations {
   /// @param merge whether a folder may be merged into one that has files
   /// @param onConflict absent to reject a move that has a conflict
   /// @param leaveRights whether grants and policy statements stay with the old names
-  /// @param joinHistories whether a deleted file may become an earlier version of another file
-  /// @param cutoff a [PreviewOperations.Cutoff]. A file is skipped and reported if it or its
-  ///   destination changed after that
+  /// @param joinHistories whether two version histories may be merged. That happens if both the
+  ///   old and the new name have versions, and one of the two is a deleted file. If this is false,
+  ///   such a move is rejected
+  /// @param cutoff the moment of the move's preview (see [PreviewOperations.Cutoff]). A file is
+  ///   skipped and reported if it or its destination changed after that
   public record Request(
       List<Renamed> renames,
       boolean merge,
@@ -162,8 +164,8 @@ public final class MoveOperations {
       long suspendedLinks,
       Optional<String> problem) {}
 
-  /// Reports a version that the caller wrote after reading other versions. Requires permission to
-  /// read them all, and to write the copy.
+  /// Reports that a version which the caller uploaded may be a copy of a version that it read
+  /// earlier. Requires permission to read all the candidates, and to write the copy.
   ///
   /// @param candidates up to 16 possible sources. The first one with the same content as the copy
   ///   is recorded as its source

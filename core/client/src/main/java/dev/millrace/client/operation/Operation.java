@@ -42,7 +42,7 @@ public record Operation<Q extends Record, A extends Record>(
     return new Operation<>(name, words[0], words[1], permission, request, answer, summary, false);
   }
 
-  /// Returns a copy that is confidential, because its request has a password.
+  /// Returns a copy that is `confidential`, because the call carries a password or another secret.
   public Operation<Q, A> withPassword() {
     return new Operation<>(name, method, path, permission, request, answer, summary, true);
   }

@@ -21,6 +21,8 @@ public final class RecordCsv {
         .collect(Collectors.joining(","));
   }
 
+  /// Formats one value. Text counts as a formula if it starts with a tab or a carriage return, or
+  /// if its first character other than whitespace is `-`, `=`, `+` or `@`.
   private static String cell(@Nullable Object value) {
     return switch (value) {
       case null -> "";

@@ -41,7 +41,8 @@ import java.util.function.Function;
 /// Maps plain records to JSON and back, for the API, for `--json` and for the catalog. An empty
 /// `Optional` is left out. Enums are in lower case. Names and ids of the model are strings.
 ///
-/// Loading this class takes a fifth of a second, so the file commands must not use it.
+/// Loading this class takes a fifth of a second. The command line's file commands must start
+/// quickly, so they must not use it.
 public final class RecordJson {
   /// The types that are written as strings.
   public static final List<Class<?>> STRING_TYPES =
@@ -76,6 +77,7 @@ public final class RecordJson {
                 DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
                 DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS);
+    // Read a missing or null collection as an empty one, but reject null elements.
     for (Class<?> type : List.of(List.class, Set.class, Map.class)) {
       builder.withConfigOverride(
           type, it -> it.setSetterInfo(JsonSetter.Value.construct(Nulls.AS_EMPTY, Nulls.FAIL)));

@@ -78,13 +78,15 @@ public final class RetentionOperations {
       this(bucket, oldVersionsMillis, byRequests, periodMillis, List.of());
     }
 
-    /// Returns a phrase for each limit on how long current or old versions are kept. The phrases of
-    /// the lifecycle rules come first.
+    /// Returns a phrase for each limit on how long versions are kept. The phrases of the lifecycle
+    /// rules come first, and the keep rule's phrase follows in one of these forms:
     ///
-    /// If there are no such rules, the result is just `byKeepRule`. Otherwise `byKeepRule` is added
-    /// as "at most" if the keep rule sets a limit. If it sets none, it is added as "all others",
-    /// unless a lifecycle rule already covers all versions.
+    /// - `Forever`, unchanged, if no lifecycle rule applies.
+    /// - `at most: 30 days` if the keep rule also sets a limit.
+    /// - `all others: Forever` if the keep rule sets no limit. This is omitted if a lifecycle rule
+    ///   covers all versions.
     ///
+    /// @param oldVersions true to describe old versions, and false to describe current ones
     /// @param byKeepRule the phrase that describes the keep rule alone, such as "Forever"
     public List<String> limits(boolean oldVersions, String byKeepRule) {
       List<LifecycleLimit> limits =

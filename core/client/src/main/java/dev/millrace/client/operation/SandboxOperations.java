@@ -13,9 +13,10 @@ public final class SandboxOperations {
   /// The policy in force.
   ///
   /// @param minimum no command or query runs below this level
-  /// @param restrictedCommands whether ordinary accounts and rules may run commands at the
-  ///   restricted level
-  /// @param singleUser whether the store has one node, and no account other than its owner's
+  /// @param restrictedCommands whether ordinary accounts and rules may run commands at the level
+  ///   `RESTRICTED`, the weakest sandbox, which has no namespaces
+  /// @param singleUser whether the store has one node, and no account other than its owner's. Only
+  ///   then can the owner run programs without any sandbox
   public record SandboxPolicyState(
       SandboxLevel minimum, boolean restrictedCommands, boolean singleUser) {}
 

@@ -69,6 +69,7 @@ public final class SignInAdminOperations {
   /// @param subject the OpenID provider's `sub` claim
   public record LinkAccount(String name, Optional<String> ldapName, Optional<String> subject) {}
 
+  /// A request to relink the accounts of the OpenID provider `oldIssuer` to the current provider.
   public record MoveIssuer(String oldIssuer) {}
 
   public static final Operation<None, SignInState> SHOW =

@@ -15,6 +15,14 @@ import java.util.Optional;
 /// Declares the API operations for profiles, invitations, two-factor authentication, and signing in
 /// by OpenID Connect. In a cluster that is being upgraded from release 0.2, changes fail with
 /// UNSUPPORTED until the upgrade is finished.
+///
+/// Three ways of signing in take more than one call:
+///
+/// - A browser calls [#BEGIN_OPEN_ID], visits the OpenID provider, and calls [#FINISH_OPEN_ID].
+/// - A program calls [#BEGIN_DEVICE], and repeats [#POLL_DEVICE] until the user has confirmed a
+///   code at the OpenID provider.
+/// - A program calls [#BEGIN_APPROVAL], and repeats [#POLL_APPROVAL] until the user has approved it
+///   in Millrace's web console, which calls [#READ_APPROVAL] and [#DECIDE_APPROVAL].
 public final class SignInOperations {
   /// The sign-in methods that are available besides a local password.
   ///
@@ -64,7 +72,9 @@ public final class SignInOperations {
 
   /// The provider URL to which the browser is redirected.
   ///
-  /// @param seed a secret that the browser keeps until it returns
+  /// @param seed a secret that the browser keeps, and passes in [FinishOpenId] when it returns. The
+  ///   server derives the sign-in's `state`, nonce and PKCE verifier from it instead of storing
+  ///   them
   public record OpenIdRedirect(String url, String seed) {}
 
   public record FinishOpenId(

@@ -36,9 +36,10 @@ public final class SnapshotFileOperations {
   /// @param versions whether to restore earlier versions too
   /// @param replace whether a file in an unversioned bucket may be permanently replaced
   /// @param choices absent to replace differing files and also restore moved ones
-  /// @param cutoff a [PreviewOperations.Cutoff]. Files that changed after it are kept and reported.
-  ///   A dry run with a cutoff repeats a preview, so it doesn't check identical files for damage
-  ///   again
+  /// @param cutoff the moment of the restore's preview (see [PreviewOperations.Cutoff]). Files in
+  ///   the store that changed after it are kept and reported. A preview checks the files that are
+  ///   identical to the snapshot's for damage. A dry run with a cutoff only repeats an earlier
+  ///   preview, so it skips that check
   public record GetFiles(
       Optional<String> snapshot,
       String from,

@@ -23,7 +23,8 @@ public final class TrashOperations {
     }
   }
 
-  /// Folders that were deleted together.
+  /// Folders that were deleted together. Deleting a folder adds a delete marker for each file, so
+  /// the period tells these files apart from those that were already in the trash.
   public record Deletion(Paths folders, Period period) {}
 
   /// A request to permanently remove all versions of the deleted files at a path or in a folder.
@@ -31,8 +32,9 @@ public final class TrashOperations {
   ///
   /// @param after [Purged#next] of the previous call
   /// @param plannedMillis the [PurgePlan#untilMillis] of a preview, so that the purge does what
-  ///   that preview showed. If it is absent, a deleted file is kept when a newer file has the same
-  ///   name
+  ///   that preview showed: it removes the files that were deleted up to that time. If it is
+  ///   absent, the purge skips every key that has a current file, such as a file that was deleted
+  ///   and then uploaded again
   public record Purge(KeyScope scope, Optional<String> after, Optional<Long> plannedMillis) {
     public Purge(KeyScope scope, Optional<String> after) {
       this(scope, after, Optional.empty());

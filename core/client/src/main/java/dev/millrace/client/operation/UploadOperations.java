@@ -6,7 +6,7 @@ import dev.millrace.model.ObjectKey;
 import java.util.List;
 import java.util.Optional;
 
-/// The operations on resumable uploads that the tus protocol lacks.
+/// Lists resumable uploads. The uploads themselves use the tus protocol, which can't list them.
 public final class UploadOperations {
   /// The state of an upload.
   ///

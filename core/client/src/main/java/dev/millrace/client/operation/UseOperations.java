@@ -18,7 +18,7 @@ public final class UseOperations {
   ///
   /// @param links the caller's own active links, or all active links for an administrator
   /// @param otherLinks the number of other active links
-  /// @param any whether there is an analysis, or a link in any state
+  /// @param any whether anything depends on the files: an analysis, or a link in any state
   public record Uses(List<Link> links, long otherLinks, boolean any) {}
 
   /// A list of up to 10,000 files and folders in one bucket.

@@ -39,7 +39,8 @@ public final class VolunteerOperations {
   /// A volunteer. A piece is the part of a job's input that one task processes, and its result is
   /// checked by computing it a second time.
   ///
-  /// @param trusted whether only a sample of the volunteer's pieces is checked
+  /// @param trusted whether enough of the volunteer's results have been confirmed that only a
+  ///   sample of its pieces is still checked
   /// @param checkedPieces the number of its pieces that a second computation has confirmed
   /// @param connection absent when it has never connected
   public record Volunteer(

@@ -32,7 +32,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /// An HTTP client for one node's API. It sends requests, reads responses, and converts error
-/// responses back into the exceptions that the node threw.
+/// responses back into the exceptions that the node threw. It is also the simplest
+/// [NodeDispatcher], which sends every call to this one node.
 final class ApiClient implements NodeDispatcher {
   /// The maximum size of a JSON response. A job's 100,000 inputs take about 30 MB.
   private static final int RESPONSE_BYTES = (int) (64 * ByteUnits.MIB);
@@ -108,7 +109,8 @@ final class ApiClient implements NodeDispatcher {
     }
   }
 
-  /// Marks a failure that occurred because the node doesn't have the requested route.
+  /// Marks a failure that occurred because the node doesn't have the requested route. Like
+  /// [NotConnected], it is set as the cause of a [MillraceException], where callers look for it.
   static final class NoRoute extends IOException {
     private static final long serialVersionUID = 1;
   }
@@ -176,8 +178,8 @@ final class ApiClient implements NodeDispatcher {
   /// version. It then waits, with the request body still open, until [Reply#sendTargetFile] tells
   /// it which file to write.
   ///
-  /// @param shared whether to offer such a local file. If false, even a node on this machine sends
-  ///   the content immediately
+  /// @param offerLocalFile whether to offer such a local file. If false, even a node on this
+  ///   machine sends the content immediately
   Reply download(Call call, boolean offerLocalFile) {
     Call local =
         !offerLocalFile || call.method().equals("HEAD")
@@ -264,6 +266,8 @@ final class ApiClient implements NodeDispatcher {
       }
     }
 
+    /// Reads the next response, skipping interim (1xx) ones. While the request body is open, a 103
+    /// is returned instead of skipped, because the node then waits for [#sendTargetFile].
     private HttpReply receive() throws IOException {
       HttpReply next = connection.receive(method);
       while (next.status() < 200 && !(requestBodyOpen && next.status() == EARLY_HINTS)) {
@@ -395,7 +399,8 @@ final class ApiClient implements NodeDispatcher {
     }
   }
 
-  /// Returns the exception for a failed connection attempt.
+  /// Returns the exception for a failed connection attempt. If a certificate check threw a
+  /// [MillraceException] during the TLS handshake, that error is reported instead of UNAVAILABLE.
   static MillraceException connectFailure(String address, IOException e) {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
       if (cause instanceof MillraceException refusal) {
@@ -444,6 +449,7 @@ final class ApiClient implements NodeDispatcher {
   }
 
   private static String reason(@Nullable IOException e) {
+    // This process closed the channel, which it does to abort a call to an unresponsive node.
     if (e instanceof ClosedChannelException) {
       return "it is not responding";
     }

@@ -36,16 +36,23 @@ import org.jspecify.annotations.Nullable;
 /// Verifies a gateway's HTTPS certificate for a caller that holds the API token. The certificate
 /// must be issued by the cluster's certificate authority. Thread-safe.
 ///
-/// If that authority isn't known yet, the gateway must first prove that the authority is genuine.
-/// It sends a value derived from the token and the authority's fingerprint, which only a holder of
+/// If that authority isn't known yet, the client connects without verifying the certificate, and
+/// takes the authority from the end of the presented chain. The gateway must then prove that this
+/// authority is genuine. It sends an HMAC of the authority's fingerprint, which only a holder of
 /// the token can compute. The client doesn't send the token before it has checked this proof.
 public final class AuthorityTrust implements TlsChoice {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
   private static final int PROOF_BYTES = 256;
+
+  /// The TLS server name (SNI) that asks a gateway for the certificate from the cluster's own
+  /// authority.
   private static final Optional<String> NAME = Optional.of(ServerCertificates.INTERNAL_NAME);
 
   private final BearerToken token;
+
+  /// Where the authority's certificate is saved once it is proven, or empty not to save it.
   private final Optional<Path> file;
+
   private final Consumer<String> warnings;
 
   @GuardedBy("this")
@@ -99,6 +106,7 @@ public final class AuthorityTrust implements TlsChoice {
   }
 
   private X509Certificate fetchProvenAuthority(Endpoint gateway) throws IOException {
+    // Receives the last certificate of the presented chain, which claims to be the authority.
     AtomicReference<X509Certificate> last = new AtomicReference<>();
     TlsChoice acceptAnyCertificate =
         TlsChoice.of(ServerTrust.context(presented -> last.set(presented.chain().getLast())), NAME);

@@ -88,7 +88,8 @@ final class Download {
     }
   }
 
-  /// Informs the sink that the node has written `bytes` more bytes directly into its file.
+  /// Informs the sink that a node on this machine is writing directly into the sink's file, and has
+  /// written a total of `bytes` so far.
   static void reportDirectWrite(FileSink sink, long bytes) {
     try {
       sink.writtenElsewhere(bytes);

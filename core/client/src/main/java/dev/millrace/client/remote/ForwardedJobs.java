@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.function.BiConsumer;
 
 /// The `Jobs` implementation with which a gateway forwards calls to the primary balancer (the
-/// active job scheduler). Every call except `retryFailed` is retried if its response is lost.
+/// active job scheduler). Every call except `retryFailed` is retried if its response is lost. To
+/// make that safe, this class chooses the id of a new job itself and sends it with PUT. A repeated
+/// request then finds the existing job instead of creating another.
 final class ForwardedJobs extends RemoteJobs implements PrimaryJobs {
   private final NodeDispatcher primary;
   private final RemoteJobs longPollingJobs;

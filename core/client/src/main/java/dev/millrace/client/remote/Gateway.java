@@ -10,7 +10,9 @@ import java.util.Optional;
 ///
 /// @param address `http://host:port` or `https://host:port`
 /// @param socket its local socket, if it listens on this machine
-/// @param own whether it is the node that runs on the caller's own data directory (home)
+/// @param own whether calls about a single node, such as adding a disk, go to this gateway. That is
+///   the node that runs on the caller's own data directory (home), or the server at which the
+///   caller has logged in
 /// @param tls determines whether TLS is used, regardless of the address's scheme
 public record Gateway(
     URI address, Optional<Path> socket, BearerToken token, boolean own, TlsChoice tls) {

@@ -64,6 +64,8 @@ final class GatewayFailover implements NodeDispatcher {
                 : e;
         Optional<Gateway> next = next(gateway, tried);
         next.ifPresent(other -> current = other);
+        // Without an `IOException` as its cause, the error is the gateway's own response and not a
+        // network failure.
         boolean refusedLate =
             !(e.getCause() instanceof IOException)
                 && clock.nanoTime() - startNanos > LATE_REFUSAL.toNanos();

@@ -13,7 +13,8 @@ public interface GatewaySource {
   List<Gateway> gateways();
 
   /// Whether a call that fails now could be retried on another gateway. If not, the client waits
-  /// longer for an unresponsive gateway, and lets the gateway choose the ids of new versions.
+  /// longer for an unresponsive gateway. It also lets the gateway choose the ids of new versions,
+  /// because the client needs its own ids only to keep a retried put from storing a file twice.
   default boolean canFailOver() {
     return true;
   }

@@ -94,8 +94,10 @@ public final class MemberApis implements AutoCloseable {
       return search.atLeader(master -> outcome(api(master), repeatable, call)).get();
     }
 
-    /// Runs a call, and throws only errors that the search may retry. A final error is wrapped in
-    /// the returned supplier, so that it passes through the search.
+    /// Runs a call on one node, and controls whether the [Search] goes on to another. The search
+    /// retries exactly NOT_LEADER and UNAVAILABLE, so any other error that may be retried is thrown
+    /// as UNAVAILABLE. An error that must not be retried is returned as a supplier that throws it,
+    /// so that the search sees a success and stops.
     private static <T> Supplier<T> outcome(
         ApiClient api, BooleanSupplier repeatable, Function<ApiClient, T> call) {
       try {

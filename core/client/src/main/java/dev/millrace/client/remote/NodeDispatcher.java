@@ -47,7 +47,9 @@ interface NodeDispatcher extends AutoCloseable {
     return failure.getCause() instanceof ApiClient.NoRoute;
   }
 
-  /// Whether a call that failed in this way may be retried on another node.
+  /// Whether a call that failed in this way may be retried on another node. It may if the first
+  /// node certainly didn't execute it, or if the error is temporary and the call is `repeatable`.
+  /// An interrupted thread never retries.
   static boolean mayGoOn(MillraceException failure, BooleanSupplier repeatable) {
     boolean notExecuted =
         failure.getCause() instanceof ApiClient.NotConnected

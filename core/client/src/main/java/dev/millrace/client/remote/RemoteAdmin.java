@@ -47,6 +47,7 @@ final class RemoteAdmin implements Admin {
               Call.of("GET", ApiClient.path("ledger").with("current", Boolean.toString(current)))));
     } catch (MillraceException e) {
       if (NodeDispatcher.lacksRoute(e)) {
+        // The node runs release 0.2. The default implementation fails with UNSUPPORTED.
         return Admin.super.ledger(current);
       }
       throw e;

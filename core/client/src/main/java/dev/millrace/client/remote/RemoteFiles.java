@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Implements `Files` by calling a node's HTTP API.
 final class RemoteFiles implements Files {
-  /// The size at which a request that asks which versions are lost is considered full. Even with
-  /// one more version, the request stays below the node's limit of 64 KiB.
+  /// [#lost] stops adding versions to a request once they take this many bytes. The last version
+  /// may exceed this size, but the request still stays below the node's limit of 64 KiB.
   private static final int LOST_REQUEST_BYTES = 48 << 10;
 
   private final NodeDispatcher api;
@@ -75,8 +75,9 @@ final class RemoteFiles implements Files {
     PutRequest withVersionId =
         !api.failsOver() || request.version().isPresent() ? request : request.as(newVersion());
     RemotePut put = new RemotePut(withVersionId, body);
-    // Only a put with a version id is safe to repeat. A put that started without one may still be
-    // offered a retry, because the client can learn of a second gateway while the put runs.
+    // Only a put with a version id is safe to repeat. The id is missing if just one gateway was
+    // known when the put started. The client can learn of a second one while the put runs, so a
+    // retry must then be refused here.
     BooleanSupplier repeatable = () -> withVersionId.version().isPresent() && put.rewind();
     try {
       return api.attempt(repeatable, put::run);
@@ -107,6 +108,7 @@ final class RemoteFiles implements Files {
   @Override
   public List<ObjectRef> lost(List<ObjectRef> versions) {
     List<ObjectRef> lost = new ArrayList<>();
+    // Send the versions in batches. The inner loop finds `to`, the end of the next batch.
     for (int from = 0, to = 0; from < versions.size(); from = to) {
       for (int bytes = 0; to < versions.size() && bytes < LOST_REQUEST_BYTES; to++) {
         bytes += VersionJson.ref(versions.get(to)).bytes().length;
@@ -121,6 +123,7 @@ final class RemoteFiles implements Files {
         if (!NodeDispatcher.lacksRoute(e)) {
           throw e;
         }
+        // An older node can't report lost versions.
         break;
       }
     }
@@ -208,6 +211,8 @@ final class RemoteFiles implements Files {
       return copy(
           ApiClient.path("copy").with("move", "true"), current, bucket, key, Optional.empty());
     } catch (MillraceException e) {
+      // INVALID_ARGUMENT means either that the file would be moved onto itself, which is a real
+      // error, or that the node is too old to know the parameter `move`.
       boolean ontoItself = current.bucket().equals(bucket) && current.key().equals(key);
       if (e.code() != ErrorCode.INVALID_ARGUMENT || ontoItself) {
         throw e;

@@ -66,6 +66,7 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
       Target target =
           job(id).with("revision", Long.toString(revision)).with("wait", Long.toString(pollMillis));
       JobProgress progress = JobJson.progress(api.json(Call.of("GET", target)));
+      // Stop if the job has changed, or if this poll covered all the remaining time.
       if (progress.revision() > revision || pollMillis == leftMillis) {
         return progress;
       }
@@ -73,7 +74,8 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
   }
 
   /// Streams the job's result to `sink`, and requests the remainder if the connection breaks. If
-  /// the job has failed, that request returns the job's error.
+  /// the job has failed, that request returns the job's error. The request includes a checksum of
+  /// the bytes received so far, so that the node can check that it is continuing the same result.
   @Override
   public void output(JobId id, OutputStream sink) {
     CRC32C received = new CRC32C();

@@ -50,6 +50,9 @@ public final class RemoteLink implements AutoCloseable {
     this.password = password;
   }
 
+  /// Builds a request for the link.
+  ///
+  /// @param planFrom the position from which to request a plan, or empty to request the content
   private Call call(Optional<Long> planFrom) {
     Call call =
         Call.of("GET", Target.of(path).withOptional("path", file).withOptional("plan", planFrom));
@@ -68,6 +71,11 @@ public final class RemoteLink implements AutoCloseable {
   }
 
   /// Downloads the file from a position to its end.
+  ///
+  /// Each round lets `reader` read the current plan's chunks from the storage nodes. If it stops
+  /// before the plan's end, the gateway relays one chunk's worth of bytes to get past the problem.
+  /// The next round uses a new plan from the position reached. The gateway relays the whole rest
+  /// if a plan has no chunks, or if `PLANS_WITHOUT_PROGRESS` plans in a row deliver nothing.
   ///
   /// @param first the initial plan, whose file must still be the link's current target
   /// @throws MillraceException PRECONDITION_FAILED if the file has changed
@@ -101,6 +109,7 @@ public final class RemoteLink implements AutoCloseable {
       }
       plan = plan(first, out.position);
     }
+    // An empty file is requested too, so that the gateway counts the download.
     if (out.position < first.sizeBytes() || first.sizeBytes() == 0) {
       relay(first, first.sizeBytes(), out);
     }
@@ -123,6 +132,7 @@ public final class RemoteLink implements AutoCloseable {
   private void relay(LinkPlan plan, long to, Counted out) {
     long from = out.position;
     Call sameVersion = call(Optional.empty()).with("If-Match", '"' + plan.etag() + '"');
+    // A request for the whole file needs no `Range` header.
     new Download(api, out, BLOCK_BYTES)
         .run(receivedBytes ->
             from + receivedBytes == 0 && to == plan.sizeBytes()
@@ -148,6 +158,8 @@ public final class RemoteLink implements AutoCloseable {
     return out.position;
   }
 
+  /// Passes bytes on to the sink, and tracks the position in the file that the download has
+  /// reached.
   private static final class Counted extends FilterOutputStream {
     private long position;
 

@@ -42,8 +42,9 @@ final class RemoteObject implements OpenObject {
     this(nodes, api, api.download(call(ref, range), !nodes.failsOver()), ref, range);
   }
 
-  /// Implements [dev.millrace.client.Files#openPart]. An older gateway treats it as an ordinary
-  /// download.
+  /// Implements [dev.millrace.client.Files#openPart], which opens one range of a larger download.
+  /// The gateway keeps the version readable between the ranges, even if it is destroyed. An older
+  /// gateway treats the request as an ordinary download.
   static RemoteObject part(
       NodeDispatcher nodes, ApiClient api, ObjectRef version, ByteRange range) {
     return new RemoteObject(
@@ -67,8 +68,11 @@ final class RemoteObject implements OpenObject {
     }
   }
 
-  /// Implements [Plans#open]. An older gateway ignores the request for a plan, and sends the
-  /// content.
+  /// Implements [Plans#open]. The gateway responds either with the content, or with a JSON plan
+  /// that lets the client read the chunks directly from the storage nodes. An older gateway ignores
+  /// the request for a plan, and sends the content.
+  ///
+  /// @param leastBytes the smallest download for which the client wants a plan
   static Plans.Opened openOrGetPlan(
       NodeDispatcher nodes, ApiClient api, ObjectRef ref, ByteRange range, long leastBytes) {
     Call call = call(ref, range);
@@ -87,7 +91,8 @@ final class RemoteObject implements OpenObject {
   }
 
   private static Call call(ObjectRef ref, ByteRange range) {
-    boolean isEmptyRange = range.equals(new ByteRange.Suffix(0)); // a node rejects this range
+    // A node rejects a range of the last 0 bytes, so request only the headers in that case.
+    boolean isEmptyRange = range.equals(new ByteRange.Suffix(0));
     Call call = Call.of(isEmptyRange ? "HEAD" : "GET", RemoteFiles.object("objects", ref));
     return isEmptyRange || range.equals(ByteRange.whole()) ? call : call.with("Range", text(range));
   }
@@ -121,6 +126,7 @@ final class RemoteObject implements OpenObject {
       if (reply.awaitsTargetFile()) {
         reply.sendTargetFile(sharedFileOf(sink));
       }
+      // If the node writes to the local file itself, the response has only progress lines.
       if (ApiNames.LINES.equals(reply.response().headers().get("content-type"))) {
         forwardProgress((FileSink) sink, new TransferLines(reply.response().body()));
         return;
@@ -128,6 +134,8 @@ final class RemoteObject implements OpenObject {
     } catch (IOException e) {
       throw api.connectionFailure(e);
     }
+    // Copy the content from the response. If the connection breaks, request the rest of the same
+    // version.
     long end = part.offset() + part.length();
     new Download(nodes, sink, BLOCK_BYTES)
         .run(
@@ -136,6 +144,8 @@ final class RemoteObject implements OpenObject {
                 partCall(info.ref(), new ByteRange.Between(part.offset() + position, end - 1)));
   }
 
+  /// Returns the local file that the node may write to directly. The result is empty if the sink
+  /// isn't a file, or if the download is too small for that to be worthwhile.
   private Optional<SharedFile> sharedFileOf(OutputStream sink) {
     return sink instanceof FileSink file && part.length() >= RemotePut.SHARED_BYTES
         ? file.path().flatMap(SharedFile::at)

@@ -19,6 +19,8 @@ final class RemoteOperations {
       NodeDispatcher dispatcher, Operation<Q, A> operation, Q request) {
     Map<String, Object> fields = RecordJson.fields(request);
     Target target = Target.of(ApiNames.ROOT);
+    // Replace each `{name}` in the path with that field's value. The field is removed from
+    // `fields`, so that it isn't sent again in the query or the body.
     for (String segment : operation.path().substring(1).split("/", -1)) {
       boolean variable = segment.startsWith("{");
       target.segment(
