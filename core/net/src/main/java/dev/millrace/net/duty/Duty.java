@@ -137,7 +137,7 @@ public enum Duty {
     CALLS_DISKS
   }
 
-  private final DutyScope place;
+  private final DutyScope dutyScope;
   private final Duration period;
   private final String purpose;
   private final boolean waitsInPause;
@@ -145,8 +145,8 @@ public enum Duty {
   private final boolean longSteps;
   private final boolean startsLate;
 
-  Duty(DutyScope place, Duration period, String purpose, Trait... traits) {
-    this.place = place;
+  Duty(DutyScope dutyScope, Duration period, String purpose, Trait... traits) {
+    this.dutyScope = dutyScope;
     this.period = period;
     this.purpose = purpose;
     this.waitsInPause = List.of(traits).contains(WAITS_IN_PAUSE);
@@ -175,7 +175,7 @@ public enum Duty {
   }
 
   public DutyScope scope() {
-    return place;
+    return dutyScope;
   }
 
   /// The pause between runs while the task has work.

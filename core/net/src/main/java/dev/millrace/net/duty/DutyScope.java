@@ -21,20 +21,20 @@ public enum DutyScope {
   WORKER("each worker of a cluster", false),
   CLUSTER_NODE("each node of a cluster", false);
 
-  private final String words;
-  private final boolean alwaysOnMachine;
+  private final String descriptionText;
+  private final boolean alwaysOnStandaloneNode;
 
-  DutyScope(String words, boolean alwaysOnMachine) {
-    this.words = words;
-    this.alwaysOnMachine = alwaysOnMachine;
+  DutyScope(String descriptionText, boolean alwaysOnStandaloneNode) {
+    this.descriptionText = descriptionText;
+    this.alwaysOnStandaloneNode = alwaysOnStandaloneNode;
   }
 
   public String description() {
-    return words;
+    return descriptionText;
   }
 
   /// Whether a standalone node always runs duties of this scope.
   public boolean runsOnStandaloneNode() {
-    return alwaysOnMachine;
+    return alwaysOnStandaloneNode;
   }
 }
