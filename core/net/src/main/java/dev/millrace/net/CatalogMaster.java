@@ -56,8 +56,8 @@ public interface CatalogMaster extends AutoCloseable {
   void close();
 
   /// Whether a failure is the final outcome of the request, and therefore also of its earlier
-  /// attempts. A rejection by a master that is too old for the request says nothing about earlier
-  /// attempts.
+  /// attempts. HOME_VERSION is not final: it means that this master's release is too old to
+  /// understand the request, which says nothing about earlier attempts.
   static boolean isFinalOutcome(MillraceException failure) {
     return failure.code() == ErrorCode.STALE_EPOCH
         || (failure.code().kind() == ErrorCode.Kind.USER

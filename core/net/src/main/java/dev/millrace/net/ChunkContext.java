@@ -39,6 +39,8 @@ public record ChunkContext(
 
   /// The time remaining for the call to make further progress, or zero if it has timed out.
   public Duration timeLeft() {
+    // Progress postpones the deadline. If a call with a timeout of 10 s last made progress 7 s
+    // after its start, it times out 17 s after its start.
     return Duration.ofNanos(
         Math.max(0, deadlineNanos + progress.nanosUntilLastProgress() - Clock.system().nanoTime()));
   }

@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads, writes and deletes chunks on one storage node. Thread-safe; calls block.
+/// Reads, writes and deletes chunks on one storage node. A chunk is encrypted in fixed-size blocks
+/// called *frames*, which can be read separately. Thread-safe; calls block.
 ///
 /// All failures are [dev.millrace.base.MillraceException]s:
 ///
@@ -38,8 +39,9 @@ public interface ChunkService {
 
   /// Stores a chunk like [#put], but transfers each frame as soon as it is available.
   ///
-  /// @param source another member that has accepted or stored the chunk, and forwards its frames
-  /// @param accepted called once this node can act as the source for another member
+  /// @param source another storage node that has accepted or stored the chunk, and forwards its
+  ///   frames
+  /// @param accepted called once this node can act as the source for another storage node
   default ChunkFeed.Outcome stream(
       ChunkContext context, ChunkFeed feed, Optional<NodeId> source, Runnable accepted) {
     return ChunkFeed.Outcome.UNSUPPORTED;

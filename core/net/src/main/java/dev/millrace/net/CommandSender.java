@@ -103,6 +103,12 @@ public final class CommandSender {
         : Objects.requireNonNull(session.get());
   }
 
+  /// Sends a command under one id until its outcome is known or the time is up.
+  ///
+  /// The command is *in doubt* once an attempt has timed out, because that attempt may have
+  /// executed it. Until then, any failure means that nothing was executed, and is thrown at once.
+  /// Afterwards, only a result or a final failure settles the outcome, so the command is resent
+  /// after other failures. If the catalog has forgotten the session, the outcome can't be learned.
   private <R> R execute(CommandNumbers numbers, CatalogCommand<R> command, long endNanos) {
     CommandId id = next(numbers);
     try {

@@ -28,6 +28,8 @@ public final class ExpiringCache<K, V> {
   private final Clock clock;
   private final long lifetimeNanos;
   private final Map<K, Entry<V>> entries = new ConcurrentHashMap<>();
+
+  /// Incremented by [#clear]. An entry is valid only if this hasn't changed since its load began.
   private final AtomicLong generation = new AtomicLong();
 
   /// Keeps values for a second.

@@ -50,6 +50,8 @@ public final class JobSources {
   /// @param lookup one of this class's lookup methods, such as `input`
   public static StoredVersion findFollowingMoves(
       Catalog catalog, ObjectRef ref, BiFunction<Catalog, ObjectRef, StoredVersion> lookup) {
+    // If the version isn't found, look up its latest name and try that. It may be moved again in
+    // the meantime, so repeat until the name stops changing.
     for (ObjectRef tried = ref; ; ) {
       try {
         return lookup.apply(catalog, tried);

@@ -5,7 +5,9 @@ package dev.millrace.model.quota;
 ///
 /// @param bytes the size of all versions and unfinished uploads
 /// @param files the number of versions
-/// @param currentBytes the size of the current versions, which `currentFiles` counts
+/// @param currentBytes the part of `bytes` that is in the current versions of files
+/// @param currentFiles the number of those current versions
+/// @param uploadBytes the part of `bytes` that is in unfinished uploads
 public record StorageUse(
     long bytes, long files, long currentBytes, long currentFiles, long uploadBytes) {
   public static final StorageUse NONE = new StorageUse(0, 0, 0, 0, 0);

@@ -59,6 +59,8 @@ public final class NameQuery {
     if (typed.length() > Limits.KEY_BYTES || words.size() + patterns.size() > MAX_TERMS) {
       throw invalid("search: it is too long: type at most " + MAX_TERMS + " words");
     }
+    // Keep what follows the last wildcard or slash. `_` and `-` end it too, because a pattern
+    // treats them as interchangeable. With several terms, the empty string rules nothing out.
     requiredSubstring = text.contains(" ") ? "" : text.replaceFirst("(?s).*[*?/_-]", "");
     wholeQueryPattern =
         Optional.of(text).filter(it -> KeyPattern.isIn(it) && it.contains(" ")).map(Glob::of);
@@ -109,6 +111,8 @@ public final class NameQuery {
   public List<String> matchesAlong(String path, String previous) {
     List<String> found = new ArrayList<>();
     boolean sameFolder = previous.regionMatches(0, path, 0, path.lastIndexOf('/') + 1);
+    // Test each parent folder, from the top down: `a/` and `a/b/` for `a/b/c`. `end` is the index
+    // after the folder's slash, or 0 when no folder is left to test.
     for (int end = sameFolder ? 0 : path.indexOf('/') + 1;
         end > 0;
         end = path.indexOf('/', end) + 1) {
@@ -131,6 +135,8 @@ public final class NameQuery {
     if (name.contains(text)) {
       return true;
     }
+    // At least one term must match the name itself. Without patterns, that has to be a word. A
+    // pattern always covers the name, so the test for its literal end is only a shortcut.
     if (patterns.isEmpty() ? !hasAnyWord(name) : !name.contains(requiredSubstring)) {
       return false;
     }
@@ -161,6 +167,9 @@ public final class NameQuery {
     char letter = word.charAt(first);
     for (int at = path.indexOf(letter); at >= 0; at = path.indexOf(letter, at + 1)) {
       boolean atWordStart = at == 0 || isSeparator(path.charAt(at - 1));
+      // A word such as `.log` may start only after a dot. Any other word may start where a word of
+      // the path does. Within the file name it may start anywhere, unless it was typed with a
+      // leading separator.
       boolean mayStart =
           word.startsWith(".")
               ? at > 0 && path.charAt(at - 1) == '.'
@@ -180,6 +189,8 @@ public final class NameQuery {
     for (int i = skipSeparators(word, 0); i < word.length(); i = skipSeparators(word, i + 1)) {
       boolean separatorTyped = i > 0 && isSeparator(word.charAt(i - 1));
       int next = beginsWord || separatorTyped ? skipSeparators(path, at) : at;
+      // A separator that divides two numbers must be on both sides. The match fails if only the
+      // word has one (`1.5` against `15`), or only the path (`15` against `1.5`).
       if (separatorTyped ? next == at && dividesNumbers(word, i - 1) : dividesNumbers(path, at)) {
         return false;
       }
@@ -215,6 +226,7 @@ public final class NameQuery {
   }
 
   private static boolean isSeparator(int c) {
+    // All separators come before `a`, so the first test skips the search for most letters.
     return c < 'a' && SEPARATORS.indexOf(c) >= 0;
   }
 

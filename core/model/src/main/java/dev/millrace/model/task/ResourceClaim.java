@@ -17,7 +17,9 @@ public record ResourceClaim(long arrival, Resources demand, boolean granted) {
     return new ResourceClaim(arrival, demand, other);
   }
 
-  /// Whether this claim may be granted beside the other claims of its machine.
+  /// Whether this claim may be granted beside the other claims of its machine. It must fit beside
+  /// the granted claims. It must also fit beside each earlier claim that is still waiting, together
+  /// with the claims that have already overtaken that one.
   public boolean grantable(List<ResourceClaim> others, Resources capacity) {
     return fitsBeside(others.stream().filter(ResourceClaim::granted), capacity)
         && others.stream()
@@ -25,6 +27,7 @@ public record ResourceClaim(long arrival, Resources demand, boolean granted) {
             .allMatch(earlier -> fitsBeside(earlier.withOvertakingClaims(others), capacity));
   }
 
+  /// Returns this waiting claim, and the later claims that were granted ahead of it.
   private Stream<ResourceClaim> withOvertakingClaims(List<ResourceClaim> all) {
     return Stream.concat(
         Stream.of(this), all.stream().filter(other -> other.granted && other.arrival > arrival));

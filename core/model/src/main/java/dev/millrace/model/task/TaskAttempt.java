@@ -102,6 +102,7 @@ public record TaskAttempt(
     if (outcome != Outcome.FINISHED) {
       return new NodeWork(node, 1, outcome == Outcome.RUNNING ? 1 : 0, 0, 0, 0, 0);
     }
+    // Only stage 0 reads the job's input. Later stages read intermediate data, which isn't counted.
     long bytes = task.stage() == 0 ? inputBytes : 0;
     return new NodeWork(node, 1, 0, 1, bytes, local ? bytes : 0, elapsedMillis);
   }

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 /// A range of what one task attempt wrote to standard error.
 ///
 /// @param offset the position of `bytes` in everything that the attempt wrote
-/// @param inputs the positions at which the output for each input begins, since one task can run
-///   its command several times
+/// @param inputs the name of each input, keyed by the log position at which the output for that
+///   input begins. There can be several, because one task can run its command several times
 public record TaskLog(long offset, Bytes bytes, NavigableMap<Long, String> inputs) {
   /// Only this much of the end of a log is kept.
   public static final int MAX_BYTES = (int) (64 * ByteUnits.KIB);

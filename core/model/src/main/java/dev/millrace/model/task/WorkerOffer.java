@@ -18,7 +18,8 @@ import java.util.Optional;
 /// @param maxStartedTasks the limit on started tasks that still need a slot, also called the
 ///   worker's *places*. Tasks beyond `slots` are time-sliced with the others. If it is 0, the
 ///   worker gets no new tasks, but finishes those that it has
-/// @param equipment the worker's instructions and sandbox capabilities
+/// @param equipment the worker's *instructions* (built-in and plug-in programs) and sandbox
+///   capabilities
 /// @param scratchBytes the free space on the disk to which its programs write
 /// @param volunteer present if a volunteer computes the tasks
 /// @param capacity the total resources that commands on its machine may reserve
@@ -65,6 +66,7 @@ public record WorkerOffer(
   /// instruction on the worker. A shell command needs a permitted sandbox, free space and enough
   /// capacity. The worker's current load isn't considered.
   public boolean canRun(JobProgram job) {
+    // A volunteer runs only instructions, and only for jobs that have asked for volunteers.
     if (volunteer.isPresent()
         && !(job.options().volunteers().wanted() && job.program() instanceof Program.Instruction)) {
       return false;
@@ -81,6 +83,9 @@ public record WorkerOffer(
         };
   }
 
+  /// Whether the worker can start the job's processes. It must be a cluster member with scratch
+  /// space, and be able to run the job's container image, if there is one. Unless the job is
+  /// unsandboxed, the worker's sandbox level must also be one that the job permits.
   private boolean canStartProcesses(JobProgram job) {
     return !foreign()
         && scratchBytes > 0
@@ -94,7 +99,7 @@ public record WorkerOffer(
   }
 
   /// Whether the program can run without Linux namespaces: either it uses no stored environment, or
-  /// the worker supports relocating environments.
+  /// the worker can relocate the environment, that is, run it at a path other than the usual one.
   private boolean canRelocateFor(Program program) {
     return program.settings().environmentArchive().isEmpty()
         || equipment.sandbox().getOrDefault(Equipment.RELOCATION, false);

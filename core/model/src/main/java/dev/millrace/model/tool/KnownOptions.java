@@ -45,6 +45,8 @@ public final class KnownOptions {
           option.value() instanceof Value.Flag ? ValueMode.NOTHING : ValueMode.VALUE;
       option.typed().forEach(typed -> put(typed, new KnownOption(option, false, valueMode)));
     }
+    // Add the real tool's other options. Those before the `|` are accepted, and those after it are
+    // lacking.
     String[] sections = ToolTable.OPTIONS.getOrDefault(instruction, "").split("\\|", -1);
     for (int section = 0; section < sections.length; section++) {
       for (String entry : sections[section].strip().split(" +", -1)) {
@@ -60,7 +62,8 @@ public final class KnownOptions {
     optionsByName.put(typed.replaceFirst("^--?", ""), option);
   }
 
-  /// Adds one option, written in the notation of `ToolTable`.
+  /// Adds one option, written in the notation of `ToolTable`. For example, `f,file=` stands for
+  /// `-f` and `--file` with a value. A trailing `?` instead of `=` allows only an attached value.
   private void add(String entry, boolean lacking, Map<String, Option> declared) {
     ValueMode valueMode =
         entry.endsWith("=")
@@ -170,6 +173,7 @@ public final class KnownOptions {
     if (prefix.length() > 1 && optionsByName.containsKey(prefix)) {
       return Set.of(prefix);
     }
+    // Two aliases of one option aren't ambiguous, so keep only the alphabetically first of them.
     Map<String, String> byOption = new HashMap<>();
     for (Map.Entry<String, KnownOption> entry : optionsByName.entrySet()) {
       String name = entry.getKey();

@@ -29,7 +29,8 @@ public final class CatalogWakeups {
   }
 
   /// Adds a listener, and returns whether it has been notified of every change since the previous
-  /// call.
+  /// call, so that its task may sleep until the next signal. That is false for a new listener,
+  /// which may have missed a change before it was added, and while there is no source of signals.
   boolean listen(Wakeup listener) {
     return !listeners.addIfAbsent(listener) && sources.get() > 0;
   }

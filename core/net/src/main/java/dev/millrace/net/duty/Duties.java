@@ -245,6 +245,7 @@ public final class Duties {
       this.duty = duty;
     }
 
+    /// Starts the timer thread, which calls `turn` once per period to run the duty.
     Registration start(Function<Loop, DutyRun> turn) {
       states.started(duty);
       Thread timer = thread(() -> repeat(() -> turn.apply(this)));
@@ -263,6 +264,7 @@ public final class Duties {
     }
 
     private void repeat(Supplier<DutyRun> turn) {
+      // The event that the previous run asked to wait for, if it had nothing more to do.
       Optional<Wakeup> event = Optional.empty();
       for (long count = 1; !isClosed(); count++) {
         try {
@@ -283,6 +285,8 @@ public final class Duties {
       }
     }
 
+    /// Returns the event to wait for before the next run, or empty to run again after the usual
+    /// pause. A run that failed or was skipped still has work to do, so it waits for no event.
     private Optional<Wakeup> awaitedEvent(DutyRun run) {
       if (run.failure().isPresent() || run.wasSkipped()) {
         return Optional.empty();
@@ -305,6 +309,9 @@ public final class Duties {
               .minusNanos(Clock.system().nanoTime() - startNanos));
     }
 
+    /// Whether this node runs the duty in period number `count`. Only a duty that needs one gateway
+    /// is ever left out: the other gateways run it occasionally, or for as long as it keeps failing
+    /// on them.
     private boolean shouldRunHere(long count) {
       return duty.scope() != DutyScope.ONE_GATEWAY
           || preferred.getAsBoolean()

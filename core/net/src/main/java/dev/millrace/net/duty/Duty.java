@@ -30,6 +30,9 @@ import java.util.Locale;
 /// All duties, which are a node's recurring background tasks. Each constant gives the nodes on
 /// which the duty runs ([DutyScope]), its period, a description, and any traits. [Duties] runs
 /// them. The table in `docs/design/background-tasks.md` is generated from this enum.
+///
+/// In the descriptions, a *home* is a node's data directory, and a *line* is a network link. A
+/// store is *paused* after a restore from a backup, until an administrator confirms the restore.
 public enum Duty {
   CATALOG_COPY(
       LEADER, ofSeconds(1), "copies the catalog into the volumes when that is due", LONG_STEPS),

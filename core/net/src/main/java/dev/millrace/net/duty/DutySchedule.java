@@ -33,6 +33,8 @@ public final class DutySchedule {
         state.lastSuccessMillis() == 0 || age.isNegative()
             ? Duration.ZERO
             : duty.period().minus(age);
+    // Wait for the rest of the period, or for `CATCH_UP_DELAY` if that is longer, but never for
+    // longer than the usual pause between runs. A duty that starts late waits for a full period.
     return duty.startsLate()
         ? duty.period()
         : min(pause(duty, state), Collections.max(List.of(left, CATCH_UP_DELAY)));

@@ -31,6 +31,8 @@ final class DutyStates {
     final Set<String> failedSubjects = new HashSet<>();
     final Set<String> busySubjects = new HashSet<>();
     DutyState state;
+
+    /// How many times the duty has been started and not yet stopped.
     int startCount;
 
     Entry(DutyState state) {
@@ -113,6 +115,8 @@ final class DutyStates {
     change(
         duty,
         entry -> {
+          // A failure to list the subjects is recorded under the subject "", so this drops it too.
+          // With no subjects, no step will run and report success, so the listing counts as one.
           if (entry.failedSubjects.retainAll(subjects) || subjects.isEmpty()) {
             entry.markSucceededIfNoFailures(clock.currentMillis());
           }

@@ -15,7 +15,11 @@ final class HeartbeatChannel {
   private final Mac key;
   private long sentCount;
   private long lastReceived;
+
+  /// The sequence number of the latest heartbeat that a master should echo. The next field is the
+  /// time at which it was sent.
   private long echoedHeartbeat;
+
   private long echoedHeartbeatNanos;
   private int roundTripMicros;
   private boolean unreachable;

@@ -77,6 +77,8 @@ public final class LeaderJobKeys implements JobKeys {
     return keys;
   }
 
+  /// Returns an input's wrapped data key, if the task order carries the input's location and key.
+  /// For other inputs, the worker looks them up itself.
   private static Optional<KeyCalls.CarriedInput> carried(InputPart part) {
     return part.stored().map(stored -> new KeyCalls.CarriedInput(part.input(), stored.key()));
   }

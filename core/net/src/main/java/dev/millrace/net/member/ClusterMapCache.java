@@ -64,6 +64,9 @@ final class ClusterMapCache {
       List<Bytes> ownEntries,
       X509Certificate masters,
       Function<Set<Bytes>, SignedMap> fetchFromPeer) {
+    // A map consists of a signed head and one entry per member. Each request lists the digests of
+    // the entries collected so far, and each response has the head and as many of the missing
+    // entries as fit. `notice()`, the decoded map, is present once all entries have arrived.
     SignedMap map = new SignedMap(Bytes.EMPTY, Bytes.EMPTY, ownEntries);
     for (int part = 0; part <= SignedMap.MAX_PARTS; part++) {
       map = fetchFromPeer.apply(map.digests()).filledFrom(map.entries());
@@ -105,8 +108,9 @@ final class ClusterMapCache {
   }
 
   /// Adopts a map if it is newer than the current one. The map must be complete and its signature
-  /// already verified. The map is written to disk only if its registry revision or its lineage (the
-  /// catalog's restore count) has changed, so a change that affects only liveness isn't written.
+  /// already verified. It is written to disk only if the catalog's list of members has a new
+  /// revision, or the catalog was restored (a new lineage). A map that differs only in which nodes
+  /// are responding isn't written.
   void adoptIfNewer(SignedMap signed) {
     CachedMap next = CachedMap.of(signed);
     ClusterMap map = next.notice().map();

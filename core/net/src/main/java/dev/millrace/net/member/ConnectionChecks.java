@@ -105,6 +105,8 @@ public final class ConnectionChecks implements Registration {
       }
       try (Socket tiny = new Socket()) {
         sendPaddedRequest(member, tiny, 1);
+        // If the tiny request gets no response either, the process is only busy, which passes.
+        // Otherwise the large request gets one more chance, in case the process has just caught up.
         return !getsResponse(tiny) || getsResponse(large);
       }
     } catch (IOException _) {
@@ -123,6 +125,7 @@ public final class ConnectionChecks implements Registration {
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
   }
 
+  /// Whether the peer reacts before the timeout. Closing or resetting the connection counts too.
   private static boolean getsResponse(Socket socket) {
     try {
       var _ = socket.getInputStream().readNBytes(PADDING_BYTES);

@@ -93,7 +93,7 @@ final class ControlPort implements Registration {
     return heartbeats;
   }
 
-  /// Sends a request to a member, which may be this node. Fails like [Messenger#ask].
+  /// Sends a request to a member, which may be this node. Fails like `Messenger.call`.
   <Q, A> A call(Member member, ControlExchange<Q, A> exchange, Q request, Duration within) {
     Identity peer = Identity.of(self.cluster(), member);
     return exchange.call(

@@ -124,6 +124,8 @@ public final class Enrollment {
     JoinToken token = JoinToken.parse(tokenText);
     Path folder = settings.folder();
     boolean member = isMember(folder);
+    // The token's id is stored only from data format 11 (`RELEASE_05`) on. A member can tell that
+    // the cluster has this format from its fingerprint file. A new node is told on admission.
     boolean recordsTokenId = MemberFile.FINGERPRINT.existsIn(folder);
     if (!member) {
       try (JoinClient joinClient = new JoinClient(settings, keys(folder), token, clock)) {
@@ -211,6 +213,8 @@ public final class Enrollment {
     return Bytes.copyOf(token.id().getBytes(UTF_8));
   }
 
+  /// Whether the token shows that the masters have moved: the map knows none of the token's
+  /// masters, or has a different address for one of them.
   private static boolean mastersMoved(ClusterMap map, JoinToken token) {
     List<JoinToken.MasterAddress> knownMasters =
         token.masters().stream().filter(master -> map.member(master.node()).isPresent()).toList();

@@ -50,6 +50,8 @@ record HomeFingerprint(String folder, List<String> cards) {
     }
   }
 
+  /// Returns an interface's MAC address if it is built into the hardware. In Linux's sysfs, only a
+  /// real card has a `device` entry, and an `addr_assign_type` of 0 marks a permanent address.
   private static Stream<String> permanentAddress(Path card) {
     try {
       return Files.exists(card.resolve("device"))

@@ -134,6 +134,7 @@ public final class Membership implements ClusterView, AutoCloseable {
       Duties duties) {
     Check.that(running == null, "started twice");
     usage = statusSources.usage().get();
+    // Measuring the disks can block, so everyone else reads the value that `DISK_USAGE` caches.
     NodeStatusSources measured =
         new NodeStatusSources(
             () -> usage,
@@ -221,6 +222,7 @@ public final class Membership implements ClusterView, AutoCloseable {
     if (!maps.isMaster(self())) {
       credentials.dropSecrets();
     }
+    // There is nothing to do without the secrets, or while the master certificate is still fresh.
     if (!credentials.certificates().hasSecrets()
         || (credentials.hasAuthorities() && !credentials.needsRenewal())) {
       // Sleep until the roles change, unless this is a new master that is still waiting for its
@@ -428,6 +430,8 @@ public final class Membership implements ClusterView, AutoCloseable {
       };
     }
 
+    /// Responds to a probe, which is the leader's periodic status request. The probe also tells
+    /// this node the leader's time and the known network partitions.
     private Probe.Report report(NodeId sender, Probe probe) {
       map().member(sender).ifPresent(member -> running().sessionClient().onProbe(member, probe));
       noteTime(sender, probe.clockMillis());

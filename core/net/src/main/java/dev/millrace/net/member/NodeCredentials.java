@@ -55,6 +55,7 @@ final class NodeCredentials {
     this.ownKey = new NodeKeySelector(Der.credential(keys.tlsPrivate(), certificates.chain()));
     this.identity = Identity.of(ownKey.newest().certificate());
     NodeStart last = MemberFile.START.read(folder);
+    // If the last start was never granted, present the same one again instead of a new generation.
     this.start =
         last.granted() ? new NodeStart(last.generation() + 1, Entropy.secret(), false) : last;
     MemberFile.START.rewrite(folder, start);
@@ -122,6 +123,7 @@ final class NodeCredentials {
       MemberFile.CERTIFICATES.write(folder, issued);
       certificates = issued;
     }
+    // A master that has the authorities renews its own certificate, in `certifyAsMaster`.
     if (authorities == null && needsRenewal()) {
       renew(issued);
     }

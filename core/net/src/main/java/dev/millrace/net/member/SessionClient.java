@@ -44,8 +44,8 @@ import org.slf4j.LoggerFactory;
 /// the cluster map (the list of members) up to date. Thread-safe.
 ///
 /// A session is opened by a handshake, in which both sides derive the key that authenticates the
-/// node's heartbeats. The master responds to each heartbeat with an *echo*. In addition, the leader
-/// sends each node a status request, the *probe*, every second.
+/// node's heartbeats. The master responds to every fifth heartbeat with an *echo*. In addition, the
+/// leader sends each node a status request, the *probe*, every second.
 ///
 /// The node subscribes to the leader, which publishes the version of each new map. The node then
 /// fetches the differences. Probes and echoes repeat the version, in case the subscription doesn't
@@ -147,11 +147,14 @@ final class SessionClient implements Registration {
     lastEchoNanos.keySet().stream()
         .filter(node -> !maps.isMaster(node))
         .forEach(this::forgetFormerMaster);
+    // While probes are arriving and all sessions are open, there is no need to poll often.
     if (now - lastProbeNanos < ROUND_NANOS / 2 && masters.stream().allMatch(this::hasSession)) {
       DutyRun.idleUntil(port.changed());
     }
   }
 
+  /// Whether the session with a master is still usable. It must be reopened if the master has
+  /// restarted, if this node's equipment has changed, or after a day.
   private boolean hasSession(Member master) {
     Session session = sessions.get(master.id());
     return session != null
@@ -168,6 +171,7 @@ final class SessionClient implements Registration {
 
   @GuardedBy("this")
   private void runRecoveryRound(ClusterMap map, boolean leaderless) {
+    // Dropping the sessions makes `step` reopen them. A new WELCOME also has a fresh certificate.
     if (leaderless || credentials.needsRenewal()) {
       sessions.clear();
     }

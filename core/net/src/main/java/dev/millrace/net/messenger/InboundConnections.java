@@ -133,6 +133,7 @@ final class InboundConnections {
     if (event.event == ZMQ.ZMQ_EVENT_ACCEPTED) {
       pendingConnections.accepted(event);
     } else {
+      // A connection has begun its handshake and taken the prepared limiter.
       limiters.prepareNext();
     }
   }
@@ -150,6 +151,9 @@ final class InboundConnections {
     clientService = served;
   }
 
+  /// Decides during the handshake whether a peer with this key may connect. At the control port,
+  /// each kind of peer has its own connection limit, and a member's limit on unprocessed bytes is
+  /// lifted. Only members may subscribe to the publisher.
   private boolean admits(String domain, Bytes key) {
     ControlPortAccess portAccess = portAccess(key);
     if (!domain.equals(Publisher.DOMAIN)) {
@@ -216,6 +220,8 @@ final class InboundConnections {
   private void receive(Bytes route, List<Msg> frames) {
     Bytes key = authenticator.key(frames);
     if (key == null) {
+      // The only valid message without an authenticated key is ZeroMQ's own notice that the
+      // connection has closed.
       if (frames.size() == 1 && Arrays.equals(frames.getFirst().data(), disconnectMarker)) {
         removeConnection(route);
       } else {
@@ -271,6 +277,8 @@ final class InboundConnections {
     } else if (receiveClient(connection, envelope)) {
       return;
     }
+    // The leader has just granted the peer's start, so its messages begin to carry a session
+    // number. The session gets a new channel on the same connection.
     if (connection.channel.session() == LocalIdentity.NO_SESSION
         && envelope.call().session() != LocalIdentity.NO_SESSION) {
       end(connection.channel, "its session begins");

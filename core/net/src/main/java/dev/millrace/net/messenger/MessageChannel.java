@@ -109,6 +109,11 @@ final class MessageChannel {
     send(0, request.requestId(), 0, response);
   }
 
+  /// Sends a request or a response, and ends the channel if that fails.
+  ///
+  /// @param requestId 0 in a response
+  /// @param correlationId in a response, the id of its request; 0 in a request
+  /// @param remainingMillis how much longer the sender will wait for the response
   private void send(long requestId, long correlationId, int remainingMillis, Message message) {
     if (!ended) {
       Call call = new Call(requestId, correlationId, remainingMillis, session, ++sentCount);

@@ -22,8 +22,8 @@ final class MessengerState {
   /// The limit on concurrent requests from members. At 64 KiB each, they use at most 64 MiB.
   private static final int MEMBERS_REQUESTS = 1024;
 
-  /// The limit on concurrent requests from external clients. Even while one connection has the
-  /// maximum number outstanding, this leaves more than one for each of the others.
+  /// The limit on concurrent requests from all external clients together. One client can have at
+  /// most 64 outstanding, which leaves another 64 for the up to 31 other clients.
   private static final int CLIENTS_REQUESTS = 2 * Messenger.CREDIT;
 
   /// The limit on concurrent requests from all other processes.

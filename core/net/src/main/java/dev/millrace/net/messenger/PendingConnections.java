@@ -68,6 +68,8 @@ final class PendingConnections {
 
   @GuardedBy("this")
   private String oldestOfBusiestHost() {
+    // Count from the newest connection to the oldest. The busiest host reaches its highest count at
+    // its oldest connection, and `>=` resolves a tie between hosts in favour of the older one.
     Map<InetAddress, Integer> counts = new HashMap<>();
     String oldest = "";
     int most = 0;
