@@ -49,13 +49,13 @@ final class BackupDownload {
     }
   }
 
-  void run(BackupReader reader, Optional<String> chosen) {
+  void run(BackupReader reader, Optional<String> snapshotId) {
 
     String snapshot;
     try (Progress progress = session.progress("backup get", false)) {
       snapshot =
           reader.files(
-              chosen,
+              snapshotId,
               name,
               session.stop(),
               file -> {
