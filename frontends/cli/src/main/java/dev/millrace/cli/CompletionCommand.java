@@ -65,7 +65,8 @@ final class CompletionCommand implements Command {
   }
 
   /// Returns the smallest job ID that sorts after every ID with the typed prefix, if one exists.
-  /// Jobs are listed in descending order, so the listing starts from there.
+  /// Jobs are listed in descending order, so the listing starts from there. An ID has 32 hex
+  /// digits: for the prefix `3a`, the result is `3b` followed by 30 zeros.
   private static Optional<JobId> idAfter(String typed) {
     if (!typed.matches("[0-9a-f]{1,32}") || typed.matches("f+")) {
       return Optional.empty();

@@ -24,7 +24,8 @@ import java.util.concurrent.locks.LockSupport;
 /// the command to stop. The JVM exits when the command has finished, or after a grace period.
 ///
 /// A command that was interrupted in its work exits with the signal's status (128 plus its number).
-/// A command that completed its work exits with 0, as does a node that was asked to stop.
+/// A command that completed its work exits with 0, as does a node that was asked to stop. Any other
+/// command that is still running at the end of the grace period exits with 1.
 final class SystemTerminal implements Terminal.Interrupts {
   /// The time that an interrupted command has to clean up. The documentation promises 2 s in total.
   static final long GRACE_MILLIS = 1800;
@@ -98,6 +99,8 @@ final class SystemTerminal implements Terminal.Interrupts {
   }
 
   // The shutdown hook. It also runs when the command has ended normally, and then does nothing.
+  // After a signal, returning from this hook makes the JVM exit with the signal's status, so `halt`
+  // is called wherever a different status is needed.
   private void onShutdown() {
     if (commandFinished.getCount() == 0) {
       return;

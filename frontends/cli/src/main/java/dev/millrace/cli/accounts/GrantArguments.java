@@ -40,7 +40,7 @@ final class GrantArguments {
             .collect(Collectors.joining(", "));
   }
 
-  /// Runs `attach NAME POLICY`.
+  /// Runs `attach NAME POLICY`. `group` is true if NAME is a group, and false for an account.
   static void attach(List<String> words, boolean group, Session session) {
     var request = new Attach(words.get(1), group, words.get(2));
     var _ = session.call(PolicyOperations.ATTACH, request);
@@ -49,7 +49,7 @@ final class GrantArguments {
         "gave the policy " + Printable.of(request.policy()) + " to " + request.name());
   }
 
-  /// Runs `detach NAME POLICY`.
+  /// Runs `detach NAME POLICY`. `group` is true if NAME is a group, and false for an account.
   static void detach(List<String> words, boolean group, Session session) {
     var request = new Detach(words.get(1), group, words.get(2));
     var _ = session.call(MinioUserOperations.DETACH, request);

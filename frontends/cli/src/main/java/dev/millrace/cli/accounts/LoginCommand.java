@@ -102,6 +102,7 @@ public final class LoginCommand implements Command {
     }
     String user = current.user();
     current.save(home);
+    // Revoke the session of the login that was just replaced, unless both use the same token.
     previous
         .filter(login -> !login.token().reveal().equals(current.token().reveal()))
         .flatMap(login -> LogoutCommand.endSession(login, home))
@@ -188,7 +189,11 @@ public final class LoginCommand implements Command {
   }
 
   /// Checks the server's certificate and returns the fingerprint to pin. A certificate from a
-  /// trusted authority isn't pinned, because it may be renewed.
+  /// trusted authority isn't pinned, because it may be renewed. If there is no such authority and
+  /// no fingerprint to compare with, the user is asked to confirm the certificate.
+  ///
+  /// @param expected the fingerprint given with `--fingerprint`, which overrides `pinned`
+  /// @param pinned the fingerprint saved by an earlier login to this server
   private static Optional<Fingerprint> checkCertificate(
       URI server, Optional<Fingerprint> expected, Optional<Fingerprint> pinned, Session session) {
     CertificateTrust.Seen seen = CertificateTrust.inspect(server);

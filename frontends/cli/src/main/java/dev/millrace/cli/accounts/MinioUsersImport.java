@@ -56,6 +56,8 @@ public final class MinioUsersImport {
   }
 
   private void store(MinioArchive archive) {
+    // Start with all keys from earlier imports (key id to account name), and cross off each one
+    // that this archive still contains. A MinIO user's name is also its access key id.
     Map<String, String> keysNotInArchive =
         new TreeMap<>(session.call(MinioUserOperations.LIST_KEYS).accounts());
     notCarriedOver.addAll(archive.leftOut());

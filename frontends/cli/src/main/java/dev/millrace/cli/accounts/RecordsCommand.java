@@ -29,6 +29,7 @@ public final class RecordsCommand implements Command {
 
   @Override
   public void run(Arguments arguments, Session session) {
+    // There is only one action. This call rejects any other word in its place.
     var _ = arguments.action();
     boolean csv = arguments.flag("--csv");
     if (csv && session.json()) {

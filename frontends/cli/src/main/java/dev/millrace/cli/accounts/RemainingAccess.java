@@ -29,9 +29,13 @@ record RemainingAccess(
   private static final int SHOWN_ENTRIES = 20;
 
   /// Creates the lookup to use after permissions were revoked from `accounts` at one location. It
-  /// selects the grants that still give these accounts one of the revoked permissions. It also
-  /// selects the location's policies and ACLs, which the accounts may have set. Those are
-  /// recognized by their `id`, which an entry has only if `millrace access --end` can revoke it.
+  /// selects two kinds of entries:
+  ///
+  /// - Grants that still give these accounts one of the revoked permissions, for example through a
+  ///   group.
+  /// - The location's bucket policies and ACLs, whichever permissions they grant, because the
+  ///   accounts may have set them. These are recognized by having an `id`, which is present only if
+  ///   `millrace access --end` can revoke the entry.
   static RemainingAccess afterRevoking(Rights revoked, List<String> accounts, Session session) {
     return new RemainingAccess(
         session,
@@ -91,6 +95,7 @@ record RemainingAccess(
 
   private static void describe(AccessEntry entry, List<String> lines) {
     lines.add("  " + AccessCommand.describeEntry(entry));
+    // Quote the location for the shell if it contains special characters.
     String place =
         entry.place().matches("[\\w./-]+")
             ? entry.place()

@@ -117,6 +117,7 @@ public final class ShareCommand implements Command {
     }
   }
 
+  /// Warns if the shared file is due to be deleted before the link expires.
   private static void warnOfExpiry(ObjectName name, Link link, Session session) {
     var file = new RetentionOperations.OfVersion(name.bucket(), name.key(), link.version());
     Failures.emptyOn(Failures.USER_ERRORS, () -> session.call(RetentionOperations.WHY, file))
@@ -140,6 +141,8 @@ public final class ShareCommand implements Command {
 
   private static void listFiles(String id, Session session) {
     Link link = session.call(LinkOperations.GET_LINK, new LinkId(id));
+    // A link to several files or folders (`items`) has an ID for each, in the order of `places()`.
+    // A link to just one has no items, so the link's own ID is shown.
     List<String> ids = link.items().isEmpty() ? List.of(link.id()) : link.itemIds();
     List<SharedFile> files = new ArrayList<>();
     for (KeyScope place : link.places()) {

@@ -152,6 +152,8 @@ public final class SignInCommand implements Command {
                 Printable.of(user.external().orElseThrow().subject())));
   }
 
+  /// Parses the `KEY=VALUE` arguments after the action. `@FILE` as a value stands for the file's
+  /// contents, and the values of a repeated key are joined with newlines.
   private static Map<String, String> values(Arguments arguments, Session session) {
     Map<String, String> values = new LinkedHashMap<>();
     for (String word : arguments.words().subList(1, arguments.words().size())) {
@@ -170,6 +172,7 @@ public final class SignInCommand implements Command {
   private static String readValueFile(String key, String file, Session session) {
     try (InputStream in =
         file.equals("-") ? session.terminal().in() : Files.newInputStream(session.path(file))) {
+      // Remove a leading byte order mark and a trailing line break.
       return new String(in.readNBytes(MAX_FILE_BYTES), UTF_8).replaceAll("^\uFEFF|\\R\\z", "");
     } catch (IOException e) {
       // The file name is left out of the message, because it may really be a password that begins

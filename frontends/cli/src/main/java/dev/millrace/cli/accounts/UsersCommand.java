@@ -193,6 +193,8 @@ public final class UsersCommand implements Command {
     User user = session.call(AccountOperations.ADD_USER, request);
     session.printResult(
         user, "created " + user.role().word() + " " + name + "; permissions: " + rights(user));
+    // A new user normally gets a bucket with the same name, so having no grants means that this
+    // bucket name was taken.
     if (user.grants().isEmpty() && user.role() == Role.USER) {
       session.printNotice(
           "bucket '%s' already exists, so the new account was not given access to it: see 'millrace users grant'"
@@ -311,6 +313,8 @@ public final class UsersCommand implements Command {
                 it.label()));
   }
 
+  /// Returns the account's state. It is `suspended` if the account is enabled, but its LDAP or
+  /// OpenID Connect identity is suspended.
   static String stateLabel(User user) {
     if (!user.enabled()) {
       return "disabled";

@@ -226,6 +226,7 @@ public final class AnalyseCommand implements Command {
     progress
         .volunteers()
         .ifPresent(work -> volunteerWork = Optional.of(volunteerWork.map(work::plus).orElse(work)));
+    // If the result was reused from an earlier job, that job has the log.
     JobId computingJob = progress.job().reusedFrom().orElse(oldest.job());
     Report report;
     try {
@@ -240,6 +241,7 @@ public final class AnalyseCommand implements Command {
     sum.add(oldest.name(), report);
     cohort.add(oldest.name(), report);
     report.failure().ifPresent(why -> session.report(ErrorCode.BAD_INPUT, why));
+    // If the analysis ran a user's script, report its first failed run.
     report.script().stream()
         .flatMap(script -> script.runs().stream())
         .flatMap(run -> run.failure().stream())

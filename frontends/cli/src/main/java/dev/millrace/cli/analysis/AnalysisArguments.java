@@ -42,7 +42,8 @@ import java.util.stream.Stream;
 final class AnalysisArguments {
   private static final int MAX_LISTED_SKIPS = 20;
 
-  /// Matches `[FILE:]SETTING=VALUE`, with one group for each part. Column names may contain colons,
+  /// Matches `[FILE:]SETTING=VALUE`, as in `bed-1.csv:clock.format=day-first`. Group 1 is the file
+  /// (null if absent), group 2 the setting and group 3 the value. Column names may contain colons,
   /// so a `columns.NAME` setting is never split into a file and a setting.
   private static final Pattern ANSWER =
       Pattern.compile(

@@ -111,6 +111,8 @@ sealed interface AnalysisFolder {
             "variability.csv",
             "annotations.csv");
 
+    /// The series of output files whose length varies between results. Each function returns the
+    /// name of the file with a given index, starting at 0.
     private static final List<IntFunction<String>> NUMBERED_FILES =
         List.of(Findings::chartFile, ScriptReport::pictureFile);
 
@@ -145,6 +147,7 @@ sealed interface AnalysisFolder {
         received.add(path);
         write(target.resolve(path), out -> files.get(file.ref(), ByteRange.whole(), out));
       }
+      // Remove the earlier result's files that the new result didn't overwrite.
       if (hadEarlierResult) {
         if (!before.equals(read(target.resolve(Report.FILE)))) {
           session.printNotice(Text.printable(target.toString()) + ": replaced an existing result");

@@ -27,6 +27,7 @@ final class CohortOutput {
   private final Map<String, RecordingSummary> summaries = new HashMap<>();
   private final Map<String, String> failures = new HashMap<>();
 
+  /// Each message that suggests another template, with the number of recordings it applies to.
   private final Map<String, Integer> proposals = new TreeMap<>();
 
   void add(String name, Report report) {
@@ -43,8 +44,9 @@ final class CohortOutput {
     failures.put(name, failure);
   }
 
-  /// Returns the outcome of a completed recording and the first reason for it, or empty if nothing
-  /// needs attention.
+  /// Returns why a successfully analysed recording needs review or couldn't be judged, or empty if
+  /// nothing needs attention. A recording may cover several patients, so this takes the first
+  /// reason listed for the patient with the highest priority.
   Optional<String> attentionMessage(String name) {
     return Stream.ofNullable(summaries.get(name))
         .filter(summary -> summary.failure().isEmpty())

@@ -189,6 +189,8 @@ final class BackupActions {
     if (arguments.flag("--at") && arguments.flag("--snapshot")) {
       throw new UsageException("--at and --snapshot can't be combined: use only one of them");
     }
+    // The newest snapshot will be used. List them all anyway to show any problems that the store
+    // reports, such as snapshots that are missing from the target.
     if (!hasRecoveryKey() && !arguments.flag("--at") && !arguments.flag("--snapshot")) {
       all.get().failures().forEach(session::printNotice);
     }
@@ -199,8 +201,8 @@ final class BackupActions {
     long millis = Timestamps.parse(text, session.zone()).toEpochMilli();
     SnapshotList found = all.get();
     found.failures().forEach(session::printNotice);
-    // Listings show whole seconds, so a time copied from a listing must select the snapshot shown
-    // with it.
+    // Listings show whole seconds, so a time without milliseconds covers its entire second. For
+    // example, `--at` 08:30:00 must select a snapshot that was taken at 08:30:00.400.
     Optional<String> id =
         found.snapshots().stream()
             .filter(it -> it.createdMillis() <= (millis % 1000 == 0 ? millis + 999 : millis))
@@ -401,6 +403,8 @@ final class BackupActions {
         session);
   }
 
+  /// Copies the files back from the backup after `restore --cluster`, which restores only the
+  /// catalog.
   void fill() {
     String source = status().paused().map(PausedStore::target).orElse("");
     BackupText.printReports(
@@ -410,6 +414,8 @@ final class BackupActions {
         session);
   }
 
+  /// Ends the pause that follows a restore, during which expiry, automatic jobs and alerts are on
+  /// hold.
   void resume() {
     BackupReport report =
         store()

@@ -42,6 +42,7 @@ final class BackupDownload {
         arguments
             .value("--output")
             .orElseThrow(() -> new UsageException("no destination was specified: add -o PATH"));
+    // Called only to reject a destination that isn't a local path.
     var _ = session.outputPath(output);
     if (output.equals("-") && (name.folder() || session.json())) {
       throw new UsageException(
@@ -126,8 +127,11 @@ final class BackupDownload {
       var linkTarget = new ByteArrayOutputStream();
       file.content().accept(linkTarget);
       SymbolicLink.create(destination, linkTarget.toByteArray(), file.attributes());
+      // The new link could lead out of the output folder, so later paths must be checked again.
       Optional.ofNullable(folder).ifPresent(KeyFolder::forgetCheckedFolders);
     } else {
+      // In a folder download, an existing symbolic link is replaced, whereas a single file is
+      // written through it. Only a single file is committed durably (flushed to disk).
       try (AtomicFile local =
           name.folder()
               ? AtomicFile.replace(destination, file.attributes())

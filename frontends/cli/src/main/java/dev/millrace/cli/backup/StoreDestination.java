@@ -42,6 +42,8 @@ final class StoreDestination {
   static GetFiles request(Arguments arguments, Optional<String> snapshot) {
     ObjectName from = ObjectName.parse(arguments.word(2));
     ObjectName to = ObjectName.parse(arguments.value("--output").orElseThrow());
+    // Make the destination the same kind of name as the source. For a folder, `x` becomes `x/`. For
+    // the file `a/b.txt`, `x/` becomes `x/b.txt`.
     String destinationSuffix =
         from.folder() == to.folder() ? "" : from.folder() ? "/" : from.lastName();
     return new GetFiles(

@@ -106,6 +106,7 @@ public final class TargetArguments {
       return Objects.requireNonNullElse(console.readLine("Recovery key: "), "");
     }
     try {
+      // The key is ASCII, so dropping the zero bytes makes it readable even in UTF-16 input.
       String text =
           new String(session.terminal().in().readNBytes(MAX_KEY_BYTES), UTF_8).replace("\0", "");
       return KEY_IN_TEXT.matcher(text).results().findFirst().map(MatchResult::group).orElse(text);

@@ -37,6 +37,8 @@ final class TaskFollower {
     }
   }
 
+  /// Starts the task. The store runs one backup task at a time, so this retries for as long as it
+  /// responds with RECORD_EXISTS.
   private BackupTask start(StartBackupTask request) {
     for (boolean waitAnnounced = false; ; waitAnnounced = true) {
       try {

@@ -122,6 +122,8 @@ public final class ImportCommand implements Command {
     return ImportRun.Mode.CHECK;
   }
 
+  /// Returns the executor for a bucket's transfers. `producer` lists the source's keys, and submits
+  /// each transfer to the callback that it is given, which runs them in parallel.
   private static BucketImport.Workers workers(Session session) {
     return producer -> {
       try (Parallel parallel = new Parallel(session.stop())) {

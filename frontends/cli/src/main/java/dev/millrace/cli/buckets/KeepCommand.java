@@ -22,7 +22,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Shows or changes how long a bucket keeps files and old versions.
+/// Shows or changes a bucket's *keep rule*, which says how long it keeps files and old versions.
+/// Files are kept either `always` or *by requests*, which means that a version expires unless
+/// downloads extend its lifetime. S3 lifecycle rules can set further limits, which are shown too.
 public final class KeepCommand implements Command {
   private static final String ALWAYS = "always";
   private static final String BY_REQUESTS = "by-requests";
@@ -80,6 +82,8 @@ public final class KeepCommand implements Command {
     }
   }
 
+  /// Prints how many existing versions the new rule deletes at the earliest possible time (`due`),
+  /// and how many later. The counts are lower bounds if the bucket has too many versions to count.
   private static void printEffect(RuleEffect effect, boolean dryRun, Session session) {
     String will = dryRun ? " would" : " will";
     String atLeast = effect.complete() ? "" : "at least ";

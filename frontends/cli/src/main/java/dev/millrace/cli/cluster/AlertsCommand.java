@@ -52,6 +52,7 @@ public final class AlertsCommand implements Command {
   }
 
   private static ChangeAlertSettings change(Arguments arguments, Session session) {
+    // In the request, an absent value leaves a destination as it is, and "" removes it.
     Optional<String> webhook = Optional.empty();
     Optional<String> email = arguments.value("--email");
     if (arguments.flag("--no-email")) {

@@ -24,6 +24,7 @@ public final class KeyCommand implements Command {
 
   @Override
   public void run(Arguments arguments, Session session) {
+    // There is only one action. This call rejects any other word in its place.
     var _ = arguments.action();
     boolean inCluster = session.cluster().status().isPresent();
     if (inCluster) {

@@ -45,6 +45,7 @@ public final class ScrubCommand implements Command {
     }
     if (session.json()) {
       Map<String, @Nullable Object> fields = fields(total);
+      // Null means unknown: there is no ledger, or an unfinished count has found nothing so far.
       fields.put("lost", ledger.isEmpty() || (counting && lost == 0) ? null : lost);
       fields.put("problems", problems.stream().map(ClusterJsonViews::problem).toList());
       fields.put("nodes", nodes.stream().map(ScrubCommand::fields).toList());

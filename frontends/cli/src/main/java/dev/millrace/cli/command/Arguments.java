@@ -34,8 +34,8 @@ public final class Arguments {
     this.moreValues = moreValues;
   }
 
-  /// Returns the typed arguments plus additional options, which can only be looked up by their long
-  /// names.
+  /// Returns these arguments plus options that the parser didn't see, such as those that `run`
+  /// finds after the program's name. The extra options can be looked up only by their long names.
   public Arguments withExtraOptions(Set<String> flags, Map<String, List<String>> values) {
     return new Arguments(parsed, subcommands, flags, values);
   }

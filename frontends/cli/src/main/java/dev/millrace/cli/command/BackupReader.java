@@ -42,10 +42,9 @@ public interface BackupReader {
 
   SnapshotList snapshots();
 
-  /// Tells the user how much of the backup to verify after [#files] has encountered damage. The
-  /// result is the percentage of the backup that the store must verify in order to find the same
-  /// damage. It is 0 if the damage has already been recorded in the backup, and empty if no new
-  /// damage was encountered.
+  /// After [#files] has encountered damage, returns the percentage of the backup that the store
+  /// must verify in order to find the same damage. It is 0 if the damage has already been recorded
+  /// in the backup, and empty if no new damage was encountered.
   Optional<Integer> percentToVerify();
 
   BackupReport verify(int percent, ProgressListener listener);

@@ -191,6 +191,8 @@ public interface NodeAccess {
   BackupReader backup(String target, Map<String, String> variables, String recoveryKey);
 
   /// Opens a backup with the master keys of a home. Fails with KEY_MISSING.
+  ///
+  /// @param target the backup's recovery key and S3 settings, encrypted with a master key
   BackupReader backup(SealedTarget target, Path home);
 
   /// The result of a restore, rebuild or undo.

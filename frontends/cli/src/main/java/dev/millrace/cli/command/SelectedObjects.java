@@ -43,7 +43,8 @@ public record SelectedObjects(BucketName bucket, KeySelection selection, boolean
         name.bucket(), KeySelection.literal(name.path(), options.reach(), options.filter()), false);
   }
 
-  /// The objects under the folder with this name.
+  /// Returns the objects under the folder with this name. A name that has wildcards, or already
+  /// refers to a folder (`selection.under()`), is left as it is.
   public SelectedObjects asFolder() {
     return selection.wildcards() || selection.under()
         ? this

@@ -6,7 +6,8 @@ import dev.millrace.model.KeySelection.Reach;
 /// The `--recursive`, `--include` and `--exclude` options, which control the objects that a name
 /// selects.
 ///
-/// @param reach what a name without a trailing slash selects
+/// @param reach what a name without a trailing slash selects: only that object (`OBJECT`), or with
+///   `--recursive` also the folder of that name (`TREE`)
 public record SelectionOptions(Reach reach, KeyFilter filter) {
   private static final String RECURSIVE = "--recursive";
   public static final String INCLUDE = "--include";

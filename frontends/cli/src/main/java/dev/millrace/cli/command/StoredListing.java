@@ -76,6 +76,8 @@ public final class StoredListing extends LookaheadIterator<StoredListing.Item> {
       nextEntry = 0;
       nextPrefix = 0;
     }
+    // A page has two sorted lists: objects and common prefixes (folders). Merge them by taking
+    // whichever next item sorts first.
     boolean entry = nextEntry < page.entries().size();
     boolean prefix = nextPrefix < page.commonPrefixes().size();
     if (entry

@@ -20,6 +20,7 @@ record Subcommands(String command, List<String> usages) {
       checkCount(words, withoutOptions(usage));
     }
     String action = name(usage);
+    // Reject any given option that another action's usage mentions, but this action's doesn't.
     for (String other : usages) {
       for (String option : other.split(" ", -1)) {
         if (option.startsWith("--") && arguments.flag(option) && !usage.contains(option)) {
@@ -44,6 +45,8 @@ record Subcommands(String command, List<String> usages) {
     List<String> actionTokens =
         List.of((action.isEmpty() ? usages.getFirst() : usageOf(action)).split(" ", -1));
     List<String> allTokens = List.of(String.join(" ", usages).split(" ", -1));
+    // The action uses an option if its usage lists it. If no usage at all lists the option, the
+    // action uses it only if its usage has `--*`.
     return given.stream()
         .filter(option -> !actionTokens.contains(allTokens.contains(option) ? option : "--*"))
         .toList();
@@ -57,6 +60,8 @@ record Subcommands(String command, List<String> usages) {
             .toList());
   }
 
+  /// Returns the usage of the action named `word`. If there is none, `word` is taken as an argument
+  /// of the unnamed first usage, provided that it has arguments, as in `share BUCKET/KEY`.
   private String usageOf(String word) {
     List<String> names = new ArrayList<>();
     for (String usage : usages) {
@@ -93,6 +98,8 @@ record Subcommands(String command, List<String> usages) {
     return usages.stream().map(Subcommands::withoutOptions).collect(Collectors.joining("; "));
   }
 
+  /// Returns a usage's action name, or "" if it has none. Names are in lower case, which tells them
+  /// apart from placeholders such as `BUCKET/KEY`.
   private static String name(String usage) {
     return !usage.isEmpty() && Character.isLowerCase(usage.charAt(0)) ? usage.split(" ", 2)[0] : "";
   }

@@ -138,7 +138,8 @@ public final class Syntax {
   }
 
   /// Treats everything after the first positional argument as positional too, even if it looks like
-  /// an option, unless `option` is given.
+  /// an option, unless `option` is given. For example, `run sort -r` leaves `-r` to the program
+  /// `sort`, but with `run --exec`, options are parsed wherever they appear.
   public Syntax verbatimAfterFirstWordUnless(String option) {
     verbatimDisablingOption = option;
     verbatimAfterFirst = true;
@@ -234,7 +235,9 @@ public final class Syntax {
     return arguments;
   }
 
-  /// Reorders the arguments: first the command's own options, then `--`, then everything else.
+  /// Implements [#unknownOptionsAreWordsAfter] by reordering the arguments: first the command's own
+  /// options, then `--`, then everything else, which the parser then treats as positional. An
+  /// unknown option that comes too early stays among the options, so that the parser rejects it.
   private List<String> optionsFirst(List<String> args) {
     List<String> commandOptions = new ArrayList<>();
     List<String> words = new ArrayList<>();
