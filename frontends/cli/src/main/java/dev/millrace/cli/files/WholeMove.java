@@ -33,6 +33,9 @@ import java.util.stream.Stream;
 
 /// Implements `mv --whole`, which moves files and folders together with their version history,
 /// share links and permissions, as the console does.
+///
+/// The node first returns a plan, which lists the conflicts and side effects. The move then runs
+/// only if the options accept them all (`--merge`, `--conflicts` and `--yes`).
 final class WholeMove {
   static final String OPTION = "--whole";
 
@@ -127,6 +130,7 @@ final class WholeMove {
         }
       }
     } else {
+      // Try the name as typed. With --recursive, `a` may also mean the folder `a/`.
       Stream.of(source.path(), source.path() + "/")
           .limit(options.recursive() && !source.folder() ? 2 : 1)
           .filter(path -> exists(files, new KeyScope(source.bucket(), path)))

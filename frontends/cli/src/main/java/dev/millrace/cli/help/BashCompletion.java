@@ -8,6 +8,16 @@ import java.util.stream.Collectors;
 /// Generates the bash completion script, which consists of tables built from the [Manual] and a
 /// function that reads them. Buckets and keys are completed only while a node is running, because
 /// the script asks the node for them.
+///
+/// The tables are three shell functions: `_millrace_command`, `_millrace_program` and
+/// `_millrace_value`. Each is a `case` statement that sets these variables:
+///
+/// - `options`: the option names to offer.
+/// - `words`: the kinds of word to offer, such as `files` or `jobs` (see [WordKind]).
+/// - `choices`: the literal words to offer, such as `low` and `high`.
+///
+/// The function `_millrace` scans the line typed so far to find the command, the program and any
+/// option that awaits a value. It then calls the matching table, and offers what the variables say.
 public final class BashCompletion {
   private static final String HEAD =
       """
@@ -152,6 +162,9 @@ public final class BashCompletion {
     addValueFunction(manual);
   }
 
+  /// Generates `_millrace_value COMMAND PROGRAM OPTION`, which sets the completions for an option's
+  /// value, and fails if the option takes none. Its cases match `COMMAND:PROGRAM:OPTION`, such as
+  /// `run:compress:--level` or `get:*:--output`, and the first match wins.
   private void addValueFunction(Manual manual) {
     script.append("# What the value is that an option takes: of a command, a program, by name.\n");
     script.append("# Fails when it takes none.\n");

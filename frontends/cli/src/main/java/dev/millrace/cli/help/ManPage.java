@@ -131,6 +131,8 @@ public final class ManPage {
   }
 
   private void line(StringBuilder line) {
+    // roff treats a line that starts with a dot or an apostrophe as a command. The zero-width `\&`
+    // prevents that. At this point, an apostrophe has already been escaped as `\(aq`.
     boolean control = line.indexOf(".") == 0 || line.indexOf("\\(aq") == 0;
     page.append(control ? "\\&" : "").append(line).append('\n');
   }

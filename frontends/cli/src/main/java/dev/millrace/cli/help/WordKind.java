@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// The kinds of words that a shell can complete.
+/// The kinds of words that a shell can complete. Each constant lists the placeholders that stand
+/// for it in usage text. `FILES` and `FOLDERS` are local, and `NAMES` are buckets and stored files.
 enum WordKind {
   FILES("FILE", "OUT", "PATH", "INPUT"),
   FOLDERS("DIR"),

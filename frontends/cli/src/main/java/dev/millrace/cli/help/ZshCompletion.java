@@ -50,12 +50,16 @@ public final class ZshCompletion {
     return zsh.script.toString();
   }
 
+  /// Generates the function `_millrace_WHAT`, which offers a list of names with descriptions.
+  ///
+  /// @param specs one `name:description` for each name
   private void described(String what, List<String> specs) {
     script.append("_millrace_").append(what).append("() {\n  local -a all=(\n");
     specs.forEach(spec -> script.append("    ").append(quoted(spec)).append('\n'));
     script.append("  )\n  _describe ").append(what).append(" all\n}\n");
   }
 
+  /// Generates `_millrace_of_program`, which completes the words after `millrace run PROGRAM`.
   private void program(List<ProgramPage> programs) {
     script.append("# What stands after a program's name.\n_millrace_of_program() {\n");
     script.append("  case $words[1] in\n");
@@ -74,6 +78,8 @@ public final class ZshCompletion {
     script.append("    *) _arguments \"$common[@]\" '*:input:_millrace_inputs' ;;\n  esac\n}\n\n");
   }
 
+  /// Generates the main function, `_millrace`, which completes a command's name, and then that
+  /// command's options and arguments.
   private void commands(Manual manual) {
     script.append("_millrace() {\n  local millrace=$words[1] curcontext=$curcontext state\n");
     script.append("  local -a common=(\n");
@@ -100,6 +106,9 @@ public final class ZshCompletion {
     script.append("(( ! $+functions[compdef] )) || compdef _millrace millrace ./millrace\n");
   }
 
+  /// Adds the specifications for a command's positional arguments. The literal words in the label,
+  /// such as `ls` or `rm`, are offered for the first argument (`1:`), and its placeholders
+  /// determine what is offered for all others (`*:`).
   private void words(String label) {
     List<String> choices = WordKind.choices(label);
     String rest = action(label);
@@ -119,7 +128,8 @@ public final class ZshCompletion {
   }
 
   /// Returns an `_arguments` specification for each name of the option. Unless the option is
-  /// repeatable, each name excludes the others.
+  /// repeatable, each name excludes the others. An example is `(-o --output)--output=[Where to
+  /// write]:FILE:_files`.
   private static List<String> specs(OptionLine option) {
     String others = option.repeatable() ? "*" : "(" + String.join(" ", option.names()) + ")";
     boolean valued = !option.value().isEmpty();

@@ -35,6 +35,9 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 /// The first pass over the layers builds a [LayerTree], and the second copies the files that remain
 /// in it. Both passes verify each layer's digests. The same image always gives the same bytes.
 /// Owners, devices, extended attributes and set-user-ID bits are dropped.
+///
+/// The archive contains the image's settings, its original configuration, and then the merged file
+/// system under `rootfs/`: first the folders, then the files, and last the symbolic links.
 final class Flattener {
   static final int MAX_LAYERS = 500;
 
@@ -66,6 +69,7 @@ final class Flattener {
     this.config = config;
     this.layers = layers;
     this.listener = listener;
+    // Each layer counts twice for the progress, once for each pass.
     this.totalBytes = 2 * layers.stream().mapToLong(Blob::sizeBytes).sum();
   }
 
@@ -74,6 +78,7 @@ final class Flattener {
     if (layerBytes.size() > MAX_LAYERS) {
       throw ImageErrors.tooLarge("more than " + MAX_LAYERS + " layers");
     }
+    // The sizes are untrusted, so clamp them to keep negative or huge ones from distorting the sum.
     checkSize(layerBytes.stream().mapToLong(bytes -> Math.clamp(bytes, 0, MAX_BYTES + 1)).sum());
   }
 
@@ -101,6 +106,7 @@ final class Flattener {
     // Close only the gzip stream. After a failure, closing the tar stream would just throw another
     // error about its unfinished entry.
     try (OutputStream gzip = Compression.gzip(sink)) {
+      // Names hold one byte per character, so ISO 8859-1 writes back their original bytes.
       var tar = new TarArchiveOutputStream(gzip, ISO_8859_1.name());
       tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_GNU);
       tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_STAR);
@@ -151,6 +157,9 @@ final class Flattener {
         });
   }
 
+  /// The second pass. A layer can only be read sequentially, so this indexes the remaining files by
+  /// the layer and entry number of their content, and copies each one when the scan reaches it. A
+  /// layer with no remaining files is skipped.
   private void copyFiles(TarArchiveOutputStream tar, LayerTree tree) throws IOException {
     Map<Integer, Map<Integer, Linked>> byLayerAndPosition = new HashMap<>();
     forEach(

@@ -60,6 +60,7 @@ public record ImageConfig(
   public static Optional<ImageConfig> readFromStoredImage(InputStream archive) {
     try (InputStream content = Compression.decompress(archive)) {
       var tar = new TarScanner(content);
+      // A stored image starts with these two entries. The loop stops on the second one.
       for (String name : List.of(ImageSettings.ENTRY, ImageSettings.CONFIG_ENTRY)) {
         TarScanner.Entry entry = tar.next();
         if (entry == null

@@ -39,6 +39,7 @@ interface ImageFiles {
   static ImageFiles inFolder(Path folder) throws IOException {
     Path root = folder.toRealPath();
     return name -> {
+      // A name with unexpected characters resolves to the folder itself, and so counts as missing.
       Path file = root.resolve(name.matches("[\\w./-]+") ? normalized(name) : "");
       return Files.isRegularFile(file) && file.toRealPath().startsWith(root)
           ? Optional.of(
@@ -69,6 +70,7 @@ interface ImageFiles {
           files.put(
               name, new Blob(name, length, Optional.empty(), () -> slice(archive, start, length)));
         } else if (entry.type() == EntryType.SYMLINK || entry.type() == EntryType.HARD_LINK) {
+          // A symbolic link's target is relative to its folder, and a hard link's to the root.
           String base = entry.type() == EntryType.SYMLINK ? name + "/../" : "";
           links.put(name, normalized(base + entry.target()));
         }

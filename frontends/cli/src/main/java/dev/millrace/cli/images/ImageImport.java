@@ -32,7 +32,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Reads a container image from a registry, an archive or an OCI layout folder, and writes it in
-/// the form in which it is stored. Thread-safe.
+/// the form in which it is stored: one tar archive in which all layers are merged (see
+/// [Flattener]). Thread-safe.
 public final class ImageImport {
   /// The platforms on which workers can run.
   public static final List<String> PLATFORMS =
@@ -114,6 +115,8 @@ public final class ImageImport {
       for (Entry entry; (entry = tar.next()) != null; ) {
         stop.check();
         String name = entry.name().replaceFirst("^\\./", "");
+        // The first telling entry decides. A top-level `bin/` means a conda environment or venv.
+        // A stored image's first entry, or a name that is a SHA-256 digest, means an image.
         if (name.startsWith("bin/")) {
           return false;
         }

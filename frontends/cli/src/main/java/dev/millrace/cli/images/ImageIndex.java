@@ -18,6 +18,10 @@ import java.util.stream.Stream;
 
 /// Finds the one image to store in an OCI layout or a `docker save` archive, either of which can
 /// hold several images and several platforms of each. Not thread-safe.
+///
+/// It visits every manifest. An image is *suitable* if it is for the wanted platform, and matches
+/// `--image` if that was given. Exactly one image must be suitable, although it may be listed under
+/// several names. The names and platforms of the others are collected for error messages.
 final class ImageIndex {
   private static final int MAX_MANIFESTS = 500;
   private static final int MAX_NESTING = 4;
@@ -36,7 +40,9 @@ final class ImageIndex {
   /// The suitable images by their IDs.
   private final Map<String, ImageInfo> suitable = new LinkedHashMap<>();
 
+  /// The first suitable image. Its entry in `suitable` also has the names that were found later.
   private Optional<Image> first = Optional.empty();
+
   private int manifestCount;
 
   /// @param platform such as `linux/amd64`
@@ -102,6 +108,7 @@ final class ImageIndex {
       countManifest();
       String configName = entry.get("Config").text();
       Blob config = files.require(configName);
+      // The file is usually named after its digest: `HEX.json`, `sha256:HEX` or `blobs/sha256/HEX`.
       String hex = configName.replaceFirst("(?s)^.*[/:]", "").replaceFirst("\\.json$", "");
       addCandidate(
           hex.matches("[0-9a-f]{64}") ? config.withExpectedDigest("sha256:" + hex) : config,
@@ -232,7 +239,8 @@ final class ImageIndex {
   }
 
   /// Returns the entries of a multi-platform index that may suit a platform. If there are several
-  /// variants, such as `amd64` and `amd64/v3`, only the one that runs on the most CPUs is returned.
+  /// variants, such as `amd64` and `amd64/v3`, only the one whose name sorts first is returned,
+  /// because it runs on the most CPUs. If no entry matches, those without a platform are returned.
   ///
   /// @param others receives the platforms of the other entries
   static List<JsonValue> forPlatform(List<JsonValue> entries, String platform, Set<String> others) {

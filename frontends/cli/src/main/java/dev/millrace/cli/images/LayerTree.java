@@ -105,6 +105,7 @@ final class LayerTree {
                 position);
     Node parent = createFolders(parents, layer);
     Node existing = parent.children.get(name);
+    // A folder over a folder only updates the attributes. Anything else replaces the whole subtree.
     if (existing != null
         && existing.inode.type() == EntryType.FOLDER
         && inode.type() == EntryType.FOLDER) {
@@ -129,6 +130,8 @@ final class LayerTree {
     }
   }
 
+  /// Removes everything in `nodes` that comes from before `layer`. A folder that this layer has
+  /// written into stays, but its older contents are removed.
   private void removeEarlierLayers(Map<String, Node> nodes, int layer) {
     nodes.values().removeIf(node -> node.lastLayer < layer);
     for (Node node : nodes.values()) {
@@ -170,6 +173,10 @@ final class LayerTree {
   }
 
   /// Splits a path into names, and follows the symbolic links in all of them but the last.
+  ///
+  /// Names move one at a time from `pending` to `resolved`. When a name is a link, the names of its
+  /// target are pushed onto the front of `pending` instead. A `..` in the path itself must not lead
+  /// above the root, whereas one in a link's target stops there, as it would in the container.
   private List<String> resolveParents(Entry entry, String path) {
     Deque<String> pending = new ArrayDeque<>();
     for (String name : split(entry, path)) {
@@ -267,6 +274,7 @@ final class LayerTree {
   private static void visit(String path, Node node, BiConsumer<String, Inode> visitor) {
     visitor.accept(path, node.inode);
     node.children.forEach((name, child) -> {
+      // Leave out AUFS's bookkeeping files, which are in the tree only as targets of hard links.
       if (!name.startsWith(WHITEOUT)) {
         visit(path + "/" + name, child, visitor);
       }

@@ -38,6 +38,9 @@ final class Skopeo {
   private final Path workFolder;
   private final Session session;
   private final Path program;
+
+  /// The options for the registry, without a prefix: `skopeo inspect` needs `--` before each, and
+  /// `skopeo copy` needs `--src-`.
   private final List<String> options = new ArrayList<>();
 
   /// @param workFolder a private, empty folder, which the caller removes after reading the image
@@ -91,6 +94,7 @@ final class Skopeo {
     } else {
       digests.add(Blob.digestOf(raw));
       if (!manifest.get("manifests").isMissing()) {
+        // This is a multi-platform index, so fetch the manifest for the wanted platform.
         digests.add(forPlatform(manifest, platform));
         manifest = JsonValue.parse(inspect(byDigest(digests.getLast())));
       }

@@ -17,6 +17,23 @@ import org.jspecify.annotations.Nullable;
 /// Reads an untrusted tar stream as Docker does. Unlike the reader in Commons Compress, it limits
 /// the size of extended headers, and preserves names that are not valid UTF-8: each character of a
 /// name stands for one byte. Not thread-safe.
+///
+/// Each entry has a 512-byte header, followed by its content, padded to a multiple of 512 bytes.
+/// The header fields that are used here are:
+///
+/// | Offset | Length | Field |
+/// |---|---|---|
+/// | 0 | 100 | name |
+/// | 100 | 8 | mode |
+/// | 124 | 12 | size |
+/// | 136 | 12 | modification time |
+/// | 156 | 1 | type |
+/// | 157 | 100 | link target |
+/// | 257 | 6 | `ustar`, if the header has a name prefix |
+/// | 345 | 155 | name prefix |
+///
+/// An entry may be preceded by *extended headers*, whose content overrides its fields: PAX records
+/// (type `x`), a GNU long name (`L`), or a GNU long link target (`K`).
 final class TarScanner {
   private static final int BLOCK_BYTES = 512;
   private static final int MAX_EXTENDED_BYTES = (int) ByteUnits.MIB;
@@ -41,7 +58,10 @@ final class TarScanner {
 
   private final InputStream in;
   private final byte[] buffer = new byte[Compression.BUFFER_BYTES];
+
+  /// The stream position after the current entry's content, even if that hasn't been read yet.
   private long offset;
+
   private long unreadBytes;
   private boolean oversized;
 
@@ -66,6 +86,7 @@ final class TarScanner {
     for (int headers = 0; headers <= MAX_EXTENDED_HEADERS; headers++) {
       in.skipNBytes(unreadBytes);
       unreadBytes = 0;
+      // Skip the padding up to the next block boundary.
       offset += in.readNBytes(buffer, 0, (int) (-offset & (BLOCK_BYTES - 1)));
       byte[] header = in.readNBytes(BLOCK_BYTES);
       offset += header.length;

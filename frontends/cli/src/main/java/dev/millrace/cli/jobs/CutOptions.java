@@ -51,7 +51,7 @@ final class CutOptions {
   /// of the tasks' outputs. With `--each`, outputs aren't joined, so those two are rejected as
   /// well.
   ///
-  /// @param option the option that makes each task read one whole file
+  /// @param option the option that rules out splitting: `--each`, `--rows` or `--as-file`
   private static Cut unsplitCut(Arguments arguments, String option) {
     for (String other : ALL) {
       boolean mergesOutputHeaders =

@@ -47,6 +47,7 @@ final class EachBatches {
     long nameBytes = 0;
     int groups = 0;
     for (List<Input> group : groups(inputs, companions)) {
+      // Start a new batch at either limit. Each group counts as if it had all of its companions.
       if (groups == PublishFiles.FILES / companions.groupSize() || nameBytes >= MAX_NAME_BYTES) {
         batches.add(request(fullRequest, batch));
         batch.clear();
@@ -56,6 +57,8 @@ final class EachBatches {
       batch.addAll(group);
       groups++;
       Input main = group.getFirst();
+      // One estimate covers both the input's names (key and label) and the output's name (output
+      // folder and label).
       long bytes = Math.max(folderBytes, main.ref().key().utf8().length);
       nameBytes += (bytes + main.label().getBytes(UTF_8).length) * companions.groupSize();
     }

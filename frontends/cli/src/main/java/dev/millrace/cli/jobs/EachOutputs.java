@@ -170,6 +170,8 @@ final class EachOutputs implements RunOutput {
     return current;
   }
 
+  /// Removes the files from earlier runs that are no longer part of their input's output. After a
+  /// failed job, this is limited to the outputs that have stored files (see [#jobFailed]).
   private void removeOutdated(WrittenFiles written, Set<Written> current) {
     Set<String> finished =
         someFailed

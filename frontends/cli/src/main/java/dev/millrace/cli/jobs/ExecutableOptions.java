@@ -177,7 +177,7 @@ public final class ExecutableOptions {
         OTHER_EXEC_OPTIONS.stream().filter(option -> !shared.contains(option)).toList(), message);
   }
 
-  /// Whether the result is a set of files (`--files`).
+  /// Whether the result is a set of files (`--files`). Rejects `--files` together with `--reduce`.
   boolean collectsFiles() {
     boolean files = arguments.flag("--files");
     if (files && arguments.value("--reduce").isPresent()) {

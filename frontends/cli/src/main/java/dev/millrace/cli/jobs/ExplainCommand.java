@@ -43,6 +43,7 @@ public final class ExplainCommand implements Command {
     ZoneId zone = session.zone();
     JobInfo computed = explanation.computed();
     session.field("computed", ProvenanceViews.times(computed, zone));
+    // If the job reused another job's result, also show when it delivered that result.
     if (!computed.id().equals(explanation.job().id())) {
       session.field("given", Printable.time(explanation.job().endedMillis(), zone));
     }

@@ -30,6 +30,8 @@ final class JobWatch implements AutoCloseable {
   private boolean waitReported;
   private volatile boolean closed;
 
+  /// Set once [#close] has closed the progress bar. The thread may still be in a poll at that time,
+  /// and must not draw the bar again.
   @GuardedBy("this")
   private boolean hidden;
 

@@ -45,6 +45,7 @@ public final class JobsCommand implements Command {
       printGrouped(newest.entries().stream(), session);
       return;
     }
+    // There are more jobs than fit on the page. Add the older ones that are still unfinished.
     JobId oldest = newest.entries().getLast().job().id();
     printGrouped(
         Stream.concat(

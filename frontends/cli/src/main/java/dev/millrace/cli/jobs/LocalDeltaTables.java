@@ -14,9 +14,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Finds the Delta Lake tables on this machine that contain the files of a query. The server sees
-/// only the names that the user wrote (labels), which don't reveal a table that is above the
-/// working folder or behind a symbolic link. Not thread-safe.
+/// Finds the Delta Lake tables on this machine that contain the files of a query. A Delta table is
+/// a folder of Parquet files plus a log that says which rows are current, so reading the files
+/// without the log can return deleted rows.
+///
+/// The server can't check this for local files. It sees only the names that the user wrote
+/// (labels), which don't reveal a table that is above the working folder or behind a symbolic link.
+/// Not thread-safe.
 final class LocalDeltaTables {
   private final Map<Path, Optional<Path>> tablesByFolder = new HashMap<>();
 

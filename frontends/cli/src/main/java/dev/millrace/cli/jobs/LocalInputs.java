@@ -116,6 +116,8 @@ final class LocalInputs {
       return;
     }
     Path real = realPath(output);
+    // The output is either a regular file that was named as an input, or lies in an input folder
+    // where the filter would select it.
     if ((namedFiles.contains(real) && SpecialFiles.isFile(real))
         || folders.stream()
             .anyMatch(root ->

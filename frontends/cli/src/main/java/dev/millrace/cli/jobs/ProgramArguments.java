@@ -128,6 +128,9 @@ final class ProgramArguments {
         && (patternGiven ? inputs.isEmpty() : !expectedPositionals.isEmpty());
   }
 
+  /// Adds a word that isn't an option, as a positional argument or an input. After `--`, it can
+  /// only fill a required argument. The `--` is then passed on, so that the instruction doesn't
+  /// read a pattern such as `-x` as an option.
   private void addWord(String word) {
     if (!afterDoubleHyphen) {
       (consumeAsArgument(word) ? arguments : inputs).add(word);

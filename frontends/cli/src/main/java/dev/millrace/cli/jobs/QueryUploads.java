@@ -25,6 +25,9 @@ import java.util.stream.Stream;
 /// Uploads the local files that a SQL query refers to, as `run` does for its inputs. Each file gets
 /// a *label*, which is its path as written in the query, so that the server can match the uploaded
 /// copies to the query.
+///
+/// Delta Lake tables need extra care. Such a table is a folder of Parquet files plus a log that
+/// says which rows are current, so a query that reads any of its files needs the log as well.
 final class QueryUploads {
   /// Local files that have been checked to exist, but not uploaded yet.
   ///
@@ -58,6 +61,8 @@ final class QueryUploads {
     if (allSlashed.equals(sql)) {
       return sql;
     }
+    // `allSlashed` has every backslash replaced, even in strings that aren't paths. It has the same
+    // length as the query, so copy back just the quoted local paths, at the same positions.
     var result = new StringBuilder(sql);
     for (StoredName name : new QueryText(allSlashed).fileNames()) {
       if (name.local()) {
@@ -105,6 +110,8 @@ final class QueryUploads {
             .noneMatch(label -> label.endsWith(".parquet"))) {
       return Optional.empty();
     }
+    // Use a relative path if the working folder is inside the table or above it, and otherwise an
+    // absolute one. Give up if the path contains characters that would be read as wildcards.
     Path here = LocalInputs.realPath(session.path("."));
     boolean near = here.startsWith(table) || table.startsWith(here);
     return Optional.of(withSlash(near ? here.relativize(table) : table) + inTable)
@@ -165,7 +172,8 @@ final class QueryUploads {
       return checkLocalFiles(name.text(), KeyFilter.ALL);
     }
     String pattern = "/" + name.keys().path(name.text());
-    // Folders that are deeper than the pattern are not searched.
+    // Folders that are deeper than the pattern are not searched. For example, the pattern
+    // `/2026-*/a.csv` excludes `/*/*/`.
     List<String> tooDeep =
         pattern.contains("**") || name.keys().under()
             ? List.of()

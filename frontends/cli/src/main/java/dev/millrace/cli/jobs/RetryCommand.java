@@ -56,6 +56,8 @@ public final class RetryCommand implements Command {
   private static JobProgress resubmit(Jobs jobs, JobId id) {
     Explanation from = jobs.explain(id, Integer.MAX_VALUE);
     JobSpec spec = from.job().spec();
+    // A job that was given no output wrote to the system bucket for results. Its rerun gets a new
+    // key there, whereas an output that the user named is written again.
     boolean hasNamedOutput = !spec.outputBucket().equals(BucketName.RESULTS);
     return jobs.submit(
         new JobRequest(

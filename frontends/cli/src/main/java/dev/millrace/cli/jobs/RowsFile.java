@@ -69,6 +69,7 @@ record RowsFile(
     try {
       byte[] bytes = bytes(source, stored, session);
       Source file = Source.of(source, bytes);
+      // Read the table twice: first only the header line, to find the separator, and then all rows.
       String separator;
       try (Rows rows = open(file, ",")) {
         Rows.Line names = rows.nextFilled(() -> {});
@@ -140,6 +141,7 @@ record RowsFile(
           "line %s has a misplaced double quote: put the whole cell in double quotes, and double any quotes inside it"
               .formatted(row.number()));
     }
+    // The reader doesn't say which cells were quoted, so look for the quoted form in the line.
     return IntStream.range(0, row.cells().size())
         .mapToObj(row::written)
         .map(cell -> text.contains('"' + cell.replace("\"", "\"\"") + '"') ? cell : cell.strip())

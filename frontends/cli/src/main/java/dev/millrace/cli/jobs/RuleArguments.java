@@ -81,6 +81,14 @@ final class RuleArguments {
 
   /// Builds a rule's definition from the arguments.
   ///
+  /// A rule has either a *template*, if it analyses medical recordings (`analyse`), or a *job*: a
+  /// built-in program, a plug-in, an SQL query, or an `--exec` command. This method works out which
+  /// kind the rule is, rejects the options that don't apply to that kind, and builds the template
+  /// or job.
+  ///
+  /// An edit keeps whatever the arguments leave out. If it names no program, the rule keeps its
+  /// template or job. The template options and a query's `--answer` can then still modify it.
+  ///
   /// @param existing the existing definition that is being edited, or empty for a new rule
   static RuleDefinition definition(
       Arguments arguments,
@@ -95,9 +103,11 @@ final class RuleArguments {
                 : existing.map(it -> name(it.bucket(), it.path())).orElseThrow());
     ObjectName output = outputFolder(arguments, existing);
     List<String> program = words.stream().skip(PROGRAM_INDEX).toList();
+    // A rule processes each file separately, so its options are read as if --each were given.
     var executable =
         new ExecutableOptions(arguments.withExtraOptions(Set.of(RunArguments.EACH), Map.of()));
     boolean keepsProgram = existing.isPresent() && program.isEmpty() && !executable.hasCommand();
+    // Otherwise, exactly one of a program name and --exec must be given.
     if (!keepsProgram && program.isEmpty() != executable.hasCommand()) {
       throw new UsageException(
           "a rule needs one program: specify analyse, a program listed by 'millrace run', or --exec CMD");

@@ -103,6 +103,7 @@ public final class RulesCommand implements Command {
       default -> {
         RuleList all = session.call(RuleOperations.LIST_RULES, new RuleFilter(Optional.empty()));
         print(all.rules(), session);
+        // These are other users' rules on folders that the caller can read.
         for (var rule : all.others()) {
           String state = Printable.word(rule.state());
           session.printNotice(
@@ -171,6 +172,7 @@ public final class RulesCommand implements Command {
 
   private static void reportChange(String verb, RuleStatus response, Session session) {
     RuleStatus rule = response;
+    // With no node running, this command has opened the store itself, and must do the rules' work.
     if (!session.millrace().remote() && rule.state() == RuleState.WORKING) {
       var _ = awaitIdle(Optional.empty(), session, false);
       rule = list(Optional.of(rule.name()), session).getFirst();
@@ -192,6 +194,8 @@ public final class RulesCommand implements Command {
     List<RuleStatus> before = List.of();
     while (true) {
       session.stop().check();
+      // A running node advances its rules every second. Without one, advance them from here. A
+      // blocked rule is always advanced, to find out whether its problem has been resolved.
       List<RuleStatus> rules =
           list(name, session).stream()
               .map(rule ->

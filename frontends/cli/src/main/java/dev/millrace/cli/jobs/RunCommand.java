@@ -38,6 +38,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Runs a program over local or stored files, and delivers its result.
+///
+/// The program is either a shell command (`--exec`) or an *instruction*, which is a built-in
+/// program or a plug-in. For an instruction, all words after its name arrive unparsed, and
+/// [ProgramArguments] sorts them into its arguments, the inputs, and the options of `run`. Both
+/// kinds then take the same steps: check the inputs, open the output, upload any local inputs, and
+/// submit the job.
 public final class RunCommand implements Command {
   private final Supplier<String> runHelpPage;
 
@@ -153,6 +159,7 @@ public final class RunCommand implements Command {
     }
   }
 
+  /// Whether the arguments include `--format`, which may be abbreviated.
   private static boolean hasFormatOption(List<String> arguments) {
     return arguments.stream().anyMatch(word -> word.startsWith("--f"));
   }
@@ -377,6 +384,8 @@ public final class RunCommand implements Command {
     }
   }
 
+  /// Whether the output is one of the files that this input argument selects. A stored folder or
+  /// pattern counts only if the output already exists, because otherwise it isn't an input yet.
   private static boolean isSameFile(
       String input, String output, KeyFilter filter, Session session) {
     boolean stored = input.startsWith(ObjectName.SCHEME);

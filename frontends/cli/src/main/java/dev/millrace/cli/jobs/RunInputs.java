@@ -58,6 +58,9 @@ import java.util.stream.Stream;
 /// stored files, passes prefixes on to the node to expand, and uploads local files. Each input is a
 /// reference to a stored file, with a label, which is the input's name within the job. An uploaded
 /// file's key is derived from its path, size and times, so an unchanged file isn't sent again.
+///
+/// Call [#check] with all arguments, and then [#add] for each one. The results are in [#refs] and
+/// [#labels], which are parallel lists, and in [#prefixes].
 public final class RunInputs {
   /// A file that changed this recently could change again without getting a new timestamp, so it is
   /// always uploaded.
@@ -162,6 +165,7 @@ public final class RunInputs {
           argument.startsWith(ObjectName.SCHEME)
               ? SelectedObjects.of(files, ObjectName.parse(argument), options, false)
               : null;
+      // The three cases are a stored folder or pattern, a single file, and a local folder.
       if (stored != null && !stored.selection().single()) {
         KeySelection selection = stored.selection();
         String head = new ObjectName(stored.bucket(), "").toString();
@@ -206,8 +210,9 @@ public final class RunInputs {
     return local.selections();
   }
 
-  /// Adds the companion files of local inputs, if they exist and aren't inputs already. The node
-  /// finds the companions of stored inputs.
+  /// Adds the companion files of local inputs, if they exist and aren't inputs already. A companion
+  /// is a second file that `--companion` pairs with an input, such as `a.bam.bai` for `a.bam`. The
+  /// node finds the companions of stored inputs.
   void addLocalCompanions(CompanionRule companions) {
     if (companions.isEmpty()) {
       return;
@@ -320,6 +325,8 @@ public final class RunInputs {
     String head = useRelativeLabels ? "" : argument.endsWith("/") ? argument : argument + "/";
     found.forEach(one -> addInput(Objects.requireNonNull(stored.get(one.key())), head + one.key()));
     if (!local.emptyFoldersIn(argument).isEmpty()) {
+      // Every input must be a stored file, so all empty folders share one empty object. Their
+      // labels end with `/`.
       var marker = Files.PutRequest.of(BucketName.INPUTS, new ObjectKey("folder-" + nonce()));
       ObjectRef empty = files.put(marker, InputStream.nullInputStream()).ref();
       local.emptyFoldersIn(argument).forEach(path -> addInput(empty, head + path));

@@ -27,6 +27,7 @@ final class RunNotices {
             session.printNotice(
                 "reused the results of job %s for unchanged inputs: use --fresh to recompute them"
                     .formatted(from)));
+    // A cluster that can't detect file formats yet replaces `--split auto` with splitting by lines.
     if (splitsAutomatically(submittedProgram) && !splitsAutomatically(job.spec().program())) {
       session.printNotice(
           "all inputs are split at line breaks until you run 'millrace upgrade finish': add --split whole if your data isn't line-based");

@@ -110,7 +110,7 @@ final class RunSubmission {
 
   /// Removes the outputs of deleted inputs after a batched run. No single batch shows which inputs
   /// are gone, so the complete request is submitted once more. It now fits into one job, because
-  /// its outputs are up to date.
+  /// its outputs are up to date. A local folder ([EachOutputs]) has already pruned itself.
   private void prune(JobRequest completeRequest, RunOutput sink) {
     if (detach) {
       session.printNotice(
@@ -146,6 +146,7 @@ final class RunSubmission {
     follow(id, sink);
     boolean volunteers = request.options().volunteers().wanted();
     boolean mayHaveNotes = request.program().startsProcesses() || request.outputKey().isPresent();
+    // Save a request if nothing in the job's final state would be printed.
     if (!json && !volunteers && !mayHaveNotes) {
       return submitted;
     }
@@ -179,6 +180,7 @@ final class RunSubmission {
       }
       Progress progress =
           showLogs ? session.progressInLines("run") : session.progress("run", showProgress);
+      // If the result and the progress bar share a terminal, close the bar before the first output.
       RunOutput target =
           sink instanceof RunOutput.Standard(OutputStream out)
                   && session.interactive()

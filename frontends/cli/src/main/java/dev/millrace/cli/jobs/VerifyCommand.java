@@ -78,6 +78,7 @@ public final class VerifyCommand implements Command {
       remove(rerun, files);
     }
     boolean equal = rerunSha256.equals(Optional.of(storedSha256));
+    // A difference is a failure, unless --replace was given and the rerun has produced the file.
     if (!equal && (!replace || rerunSha256.isEmpty())) {
       session.status(ExitStatus.FAILED);
     }

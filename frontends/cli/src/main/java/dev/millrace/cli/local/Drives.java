@@ -32,6 +32,7 @@ public final class Drives {
       if (Platform.of(folder).isWindows()) {
         return "volume " + Files.getFileStore(top).getAttribute("volume:vsn");
       }
+      // The mount point is the topmost folder that is on the same device.
       Object device = Files.getAttribute(top, "unix:dev");
       Path parent = top.getParent();
       while (parent != null && device.equals(Files.getAttribute(parent, "unix:dev"))) {
