@@ -61,7 +61,9 @@ public final class AccessPages {
   }
 
   /// Responds to a change that revoked access. If other access remains, the browser is sent to the
-  /// list of that access instead of to `url`.
+  /// list of that access instead of to `url`. Remaining access means anything that `accounts` can
+  /// still use, and any public access, policy or ACL, because those outlive their creator's
+  /// permissions.
   ///
   /// @param place the affected bucket or folder, or empty for all buckets
   /// @param accounts the accounts that lost permissions and still exist
@@ -89,7 +91,8 @@ public final class AccessPages {
     }
   }
 
-  /// Withholds the S3 capabilities from a new user.
+  /// Withholds the capabilities that apply only to S3, such as creating buckets and publishing
+  /// files, from a new user.
   ///
   /// @return a sentence for the administrator if that isn't possible yet, or else an empty string
   public static String withholdS3Capabilities(ConsoleRequest request, User user) {
@@ -103,6 +106,8 @@ public final class AccessPages {
     }
   }
 
+  /// Shows all access to one place. Without a place, it shows only the policies and ACLs of all
+  /// buckets, which the last argument of `ListAccess` selects.
   private static void show(ConsoleRequest request) {
     Optional<String> place = request.query().optional("place");
     request.page(
@@ -141,6 +146,9 @@ public final class AccessPages {
     request.done("Revoked the access.", returnUrl(query));
   }
 
+  /// Saves the form of allowed actions, for one user or else for all accounts. Every capability
+  /// whose box isn't checked is withheld. The request also allows all capabilities, which clears
+  /// the earlier choice: a capability that is in both sets is withheld.
   private static void withhold(ConsoleRequest request) {
     Set<Capability> withheld = EnumSet.allOf(Capability.class);
     withheld.removeIf(it -> request.form().checked(it.word()));

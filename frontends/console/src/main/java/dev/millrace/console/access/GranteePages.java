@@ -89,6 +89,8 @@ public final class GranteePages {
             .filter(it -> it.name().equals(request.form().text("preset")))
             .findFirst()
             .orElseThrow(() -> invalid("Select Viewer or Editor"));
+    // Revoke what an earlier preset granted beyond the new one, such as WRITE when an Editor
+    // becomes a Viewer. SHARE is not part of any preset, so it is kept.
     Set<Right> rightsToRevoke = grantee.revocableRightsOn(folder);
     rightsToRevoke.removeIf(it -> it == Right.SHARE || preset.rights().contains(it));
     grantee.grant(request, folder, preset.rights());

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// The page "My account": a person's password, tokens, access keys and sessions.
+/// The page "My account": a person's password, tokens, access keys and sessions. The API requests
+/// here pass `Optional.empty()` as the user, which means the caller's own account.
 public final class AccountPages {
   /// The content of the page.
   ///

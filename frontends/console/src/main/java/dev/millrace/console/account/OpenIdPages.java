@@ -20,9 +20,9 @@ import java.util.Optional;
 /// rather than a form, because the Content Security Policy doesn't let a form redirect to another
 /// site.
 public final class OpenIdPages {
-  /// The cookie that holds the state of a sign-in, in three parts separated by dots: the seed that
-  /// `BEGIN_OPEN_ID` returned, the page to show afterwards (in hex), and whether offline access was
-  /// requested.
+  /// The cookie that holds the state of a sign-in while the browser is at the provider. It has
+  /// three parts separated by dots: the secret seed that `BEGIN_OPEN_ID` returned, the page to show
+  /// afterwards (in hex), and whether offline access (a refresh token) was requested.
   private static final String COOKIE = "millrace-openid";
 
   private static final Duration LIFETIME = Duration.ofMinutes(30);
@@ -72,6 +72,7 @@ public final class OpenIdPages {
   }
 
   private static void finish(ConsoleRequest request) {
+    // A missing or malformed cookie is replaced by `..`, which gives three empty parts.
     String[] cookieParts =
         request
             .exchange()
@@ -99,6 +100,7 @@ public final class OpenIdPages {
     Form query = request.query();
     if (query.checked("error")) {
       // Anyone can craft a callback link with an error in it, so show only the error code.
+      // `invalid_scope` becomes UNSUPPORTED, which makes `finish` retry without offline access.
       String code =
           query.optional("error").filter(it -> it.matches("[a-z_]{1,40}")).orElse("error");
       throw new MillraceException(

@@ -16,7 +16,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The pages that create the first administrator, and sign users in and out.
+/// The pages that create the first administrator, and sign users in and out. Passwords are accepted
+/// only on a *confidential* connection: HTTPS, or a local connection without a proxy.
 public final class SignInPages {
   /// The sign-in form.
   ///

@@ -50,7 +50,8 @@ public final class AlertPages {
   }
 
   /// Saves the alert settings. The form never contains the saved webhook URL, so leaving that field
-  /// empty keeps the URL.
+  /// empty keeps the URL. In the API request, an absent webhook keeps the saved one, and an empty
+  /// string removes it.
   private static void save(ConsoleRequest request) {
     Form form = request.form();
     Optional<String> webhook =

@@ -103,6 +103,8 @@ public final class AuditPages {
             });
   }
 
+  /// Builds a search from the query string. The dates `from` and `to` are both inclusive, so the
+  /// search ends at the start of the day after `to`.
   private static ReadAudit readFilter(ConsoleRequest request) {
     Form query = request.query();
     return new ReadAudit(

@@ -74,8 +74,9 @@ public final class QuotaForms {
     }
   }
 
-  /// Returns an account's usage, or empty if usage hasn't been counted yet in a catalog from an
-  /// earlier release.
+  /// Returns an account's usage, or empty if it isn't available yet. After an upgrade from a
+  /// release that didn't track usage, the existing files must be counted first. Meanwhile the call
+  /// fails with BUSY, whose kind is EXHAUSTED.
   public static Optional<AccountUsage> account(ConsoleRequest request, String name) {
     try {
       return Optional.of(
@@ -93,6 +94,7 @@ public final class QuotaForms {
   /// changes nothing.
   public static String exact(long bytes) {
     List<String> units = List.of("B", "KiB", "MiB", "GiB", "TiB");
+    // Use the largest unit that divides the size evenly, such as `1536 MiB` for 1.5 GiB.
     int power = Math.min(Long.numberOfTrailingZeros(bytes) / 10, units.size() - 1);
     return (bytes >> (10 * power)) + " " + units.get(power);
   }

@@ -31,8 +31,9 @@ public final class SettingsPages {
   private static final long MAX_DAYS = 36_500;
 
   public record Entry(Bucket bucket, KeepRule rule) {
-    /// Returns the text that says how long current files are kept and locked, with one line for
-    /// each rule. If the rule is `byRequests`, each download keeps a file for another period.
+    /// Returns lines that say how long current files are kept and locked. `rule.limits` gives a
+    /// line for each S3 lifecycle rule, and one for the retention rule. If the retention rule is
+    /// `byRequests`, each download keeps a file for another period.
     public List<String> files() {
       String kept = rule.byRequests() ? period(rule.periodMillis()) + " per download" : "Forever";
       Optional<String> lock =
@@ -118,6 +119,7 @@ public final class SettingsPages {
   /// how many and asked to confirm.
   private static void setRule(ConsoleRequest request) {
     Form form = request.form();
+    // `days` is how long old versions are kept. An empty field becomes 0, which means forever.
     long days = form.number("days").orElse(0L);
     if (days > MAX_DAYS || (days == 0 && form.optional("days").isPresent())) {
       throw invalid("Enter a number of days from 1 to " + MAX_DAYS + ", or leave the field empty");
@@ -133,6 +135,7 @@ public final class SettingsPages {
                     dryRun));
     if (!form.checked("confirmed")) {
       RuleEffect effect = applyRule.apply(true);
+      // Also ask if the bucket has too many versions for the dry run to count them all.
       if (effect.dueVersions() + effect.laterVersions() > 0 || !effect.complete()) {
         request.dialog("admin/keep-effect", effect);
         return;
@@ -181,8 +184,8 @@ public final class SettingsPages {
     return new BucketName(request.path("bucket"));
   }
 
-  /// Returns the erasure coding policies to offer: the bucket's current one, and those that suit
-  /// the number of machines.
+  /// Returns the erasure coding policies to offer: the bucket's current one, the one that suits the
+  /// number of machines, and the one for three machines if there are at least that many.
   public static List<StoragePolicy> erasurePolicies(Copies view) {
     int machines = (int) view.domains();
     return Stream.of(

@@ -51,8 +51,9 @@ public final class SignInSettingsPages {
     return request.call(SignInAdminOperations.SHOW);
   }
 
-  /// Returns the submitted settings. A saved secret is never shown in its field, so an empty field
-  /// keeps the secret.
+  /// Returns the settings that the submitted form has a field for (`form.checked` tests that). A
+  /// saved secret is never shown in its field, so an empty secret field is left out, which keeps
+  /// the secret. Its `remove-KEY` checkbox includes the empty value instead.
   private static Map<String, String> values(ConsoleRequest request) {
     Form form = request.form();
     return state(request).settings().stream()

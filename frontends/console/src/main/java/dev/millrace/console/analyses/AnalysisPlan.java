@@ -150,6 +150,8 @@ public final class AnalysisPlan {
   /// questions, because a clock jump deep inside a file is only found when the job reads the whole
   /// file.
   private List<FormatQuestion> questionsFromFailedAnalyses(StoredSource main, Template template) {
+    // Two kinds of question are kept: the time zone, unless the template has one, and a question
+    // that offers a `time-of-day-…` format, unless the template already uses such a format.
     boolean hasZone = template.clock().flatMap(Template.Timing::zone).isPresent();
     boolean hasTimeOfDayFormat =
         template.clock().flatMap(Template.Timing::format).orElse("").startsWith("time-of-day-");

@@ -31,6 +31,7 @@ public final class ChartData {
     /// the beat's symbol. If columns cover an interval, it says whether all beats in the interval
     /// are normal (`N`).
     public String label(ChartView.Column column) {
+      // NORMAL has the lowest number, so it is a column's maximum only if all its beats are normal.
       List<BeatLabel> labels = Arrays.asList(BeatLabel.values());
       BeatLabel highest = labels.get(Math.clamp((int) column.max(), 0, labels.size() - 1));
       if (view.widthSeconds() > 0) {

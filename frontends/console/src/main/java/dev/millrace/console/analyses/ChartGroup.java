@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// A group of charts that share a time axis and zoom together.
+/// A group of charts on the page of an analysed recording (a file of vital signs or ECG). The
+/// charts share a time axis and zoom together.
 ///
 /// @param initialSeconds the time span shown initially, or 0 to show everything
 /// @param ecg the ECG summary, present in the group that shows the ECG lead or, if there is no
@@ -52,6 +53,9 @@ public record ChartGroup(
     List<Series> vitals = new ArrayList<>();
     List<Series> waveforms = new ArrayList<>();
     List<Series> rates = new ArrayList<>();
+    // The ECG lead is the first waveform, and the ECG's heart rate has a group of its own. Any
+    // other chart is a waveform if it has channel statistics and isn't one of the person's vital
+    // signs. The rest go with the vital signs.
     for (Report.Chart chart : charts) {
       Optional<Report.Sign> sign = Optional.ofNullable(signs.get(chart.channel()));
       Optional<Report.Channel> values = Optional.ofNullable(report.channels().get(chart.channel()));

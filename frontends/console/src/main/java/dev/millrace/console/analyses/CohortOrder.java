@@ -24,8 +24,9 @@ public record CohortOrder(String column, boolean reversed) {
     return new CohortOrder(clicked, clicked.equals(column) && !reversed);
   }
 
-  /// Returns the value for `aria-sort`. Columns ascend by default, but the sort by result descends,
-  /// from the highest priority.
+  /// Returns the value for `aria-sort`. A named column ascends unless it is reversed. The sort by
+  /// result (an empty `column`) is the opposite: it descends from the highest priority, and ascends
+  /// if it is reversed.
   public String direction() {
     return reversed == column.isEmpty() ? "ascending" : "descending";
   }

@@ -54,6 +54,8 @@ public record EcgStrip(
             .filter(Double::isFinite)
             .summaryStatistics();
     double span = range.getCount() == 0 ? 0 : range.getMax() - range.getMin();
+    // Use the highest standard gain (10, 5 or 2.5 mm/mV) at which the trace fits. If none fits, or
+    // the unit isn't a voltage, stretch the trace to the full height. `scale` is in mm per unit.
     Optional<Double> millivolts = millivoltsPerUnit(unit);
     Optional<Double> gain =
         millivolts.flatMap(factor ->
@@ -63,6 +65,8 @@ public record EcgStrip(
     double scale =
         gain.map(it -> it * millivolts.orElseThrow())
             .orElse(span > 0 ? MAX_TRACE_HEIGHT / span : 1);
+    // Draw through each column's minimum and maximum, centred vertically. After a gap, the SVG
+    // command `M` moves to the next point without drawing a line.
     StringBuilder trace = new StringBuilder();
     char command = 'M';
     for (ChartView.Column column : samples) {

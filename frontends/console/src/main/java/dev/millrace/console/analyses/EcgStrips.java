@@ -83,6 +83,9 @@ final class EcgStrips {
     }
   }
 
+  /// Adds a strip for each kind of notable event that the ECG has, and returns them. An event that
+  /// lasts, such as a pause or a run, begins 1.5 seconds into its strip. A single beat or a rate is
+  /// centred. A V beat is a premature beat with an unusual shape (ventricular).
   private List<EcgStrip> choose(EcgSummary.Events events, Assessment assessment) {
     assessment.findings().stream()
         .findFirst()
@@ -141,6 +144,7 @@ final class EcgStrips {
         .anyMatch(shown -> shown.title().equals(FINDING_TITLE) && shown.seconds() == seconds)) {
       return;
     }
+    // Shift the strip if it would extend beyond the start or the end of the recording.
     double from =
         Math.max(
             lead.fromSeconds(), Math.min(seconds - before, lead.toSeconds() - EcgStrip.SECONDS));

@@ -41,9 +41,13 @@ public final class Events {
       double fromSeconds, double seconds, String text, String sign, Optional<Badge> severity) {}
 
   private final List<Event> worst = new ArrayList<>();
+
+  /// The longest events that aren't in `worst`. The head is the next one to drop: the shortest, and
+  /// among equally short ones the latest.
   private final PriorityQueue<Event> longest =
       new PriorityQueue<>(
           Comparator.comparingDouble(Event::seconds).thenComparingDouble(one -> -one.fromSeconds));
+
   private final List<String> unreadable = new ArrayList<>();
   private long count;
 
@@ -53,6 +57,8 @@ public final class Events {
       Millrace millrace, ResultFolder folder, Report report, Optional<Report.Person> person) {
     Events events = new Events();
     RecordingClock clock = RecordingClock.of(report.start());
+    // A report without `checks` is from release 0.3.0 or earlier. Its episodes are read from the
+    // CSV file, and have no severity.
     if (report.checks().isEmpty()) {
       String name = person.map(Report.Person::name).orElse("");
       find(millrace, folder, "episodes.csv")
@@ -114,6 +120,7 @@ public final class Events {
         .toList();
   }
 
+  /// The total number of events, including those that aren't shown.
   public long count() {
     return count;
   }

@@ -63,6 +63,9 @@ public final class FormatQuestionField {
     return answer(file);
   }
 
+  /// Returns the first valid answer among the file's own field, the field for another answer, and
+  /// the field for all files. An answer must be one of the choices, unless those are only examples,
+  /// in which case any text is valid.
   private Optional<String> answer(String file) {
     return Stream.of(field(file), otherField(), field())
         .map(name -> form.text(name).strip())

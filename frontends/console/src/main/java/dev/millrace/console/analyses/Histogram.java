@@ -58,6 +58,7 @@ public record Histogram(List<Bar> bars) {
         .forEach(bin -> seconds[Math.clamp(bin.percent(), 0, 100)] += bin.seconds());
     double totalSeconds = Arrays.stream(seconds).sum();
     double tallestBarSeconds = Arrays.stream(seconds).max().orElseThrow();
+    // The first bar is at 80 %, or at the lowest value below that, rounded down to a multiple of 5.
     int lowestPercent =
         IntStream.range(0, DEFAULT_LOWEST_PERCENT)
                 .filter(i -> seconds[i] > 0)

@@ -90,9 +90,11 @@ public final class ListPages {
       return rows.stream().limit(MAX_LINES).toList();
     }
 
-    /// Returns the vital signs that get a column, followed by the values from users' scripts. Vital
-    /// signs with limits or scores come first, because each of their rows is given the large weight
-    /// `MAX_LINES`. The others are ordered by the number of rows in which they occur.
+    /// Returns the names of the table's value columns: up to `MAX_SIGNS` vital signs, followed by
+    /// the values from users' scripts.
+    ///
+    /// Vital signs are ranked by the number of rows in which they occur. A row in which the sign
+    /// has limits or a score counts as `MAX_LINES` rows, so that such signs come first.
     public List<String> signs() {
       Map<String, Integer> weights = new LinkedHashMap<>();
       for (CohortRow cohortRow : page.recordings().stream().flatMap(CohortRow::of).toList()) {
@@ -190,7 +192,8 @@ public final class ListPages {
   }
 
   /// Redirects to the first folder that contains analyses, or else to one that contains recordings.
-  /// The user's own bucket is tried first.
+  /// The user's own bucket is tried first. If the query names a bucket in which the user can read a
+  /// folder, only that bucket is searched.
   private static void redirectToDefaultFolder(ConsoleRequest request) {
     Optional<String> requestedBucket = request.query().optional("bucket");
     Predicate<Folder> preferred =

@@ -67,9 +67,13 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
     List<RecordingRow> rows = new ArrayList<>();
     for (String key : keys.entries()) {
       boolean exists = stored.contains(key);
+      // A file that exists shows only an analysis of its current contents. Any other row shows the
+      // analysis that is listed under its key.
       Optional<Analysis> analysis =
           Optional.ofNullable(
               (exists ? byContent : analyses).getOrDefault(key, byRecording.get(key)));
+      // A file with this key was analysed, but no analysis matches what is stored there. So the
+      // file has either changed or been deleted.
       boolean outdated =
           !byContent.containsKey(key)
               && !byRecording.containsKey(key)
@@ -87,6 +91,8 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
               Optional.empty(),
               outdated ? note : ""));
     }
+    // If all rows fitted, the next page continues where the listing ended, and otherwise after the
+    // last row.
     return withSummaries(millrace, rows, keys.last() ? end : Optional.of(keys.entries().getLast()));
   }
 

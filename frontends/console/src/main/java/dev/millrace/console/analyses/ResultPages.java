@@ -125,9 +125,11 @@ public final class ResultPages {
             EcgStrips.of(millrace, folder, report, persons.get(index).assessment().orElseThrow())));
   }
 
-  /// Summarises a report, and marks the summary as outdated if the analysis service finds that the
-  /// script or the recording has changed since. The service can tell even if the user can't read
-  /// those files.
+  /// Summarises a report, and marks the summary as outdated if the user's analysis script or the
+  /// recording has changed since. Only the analysis service can always tell, because the user may
+  /// be unable to read those files. It reports such changes among the *obstacles* of its own
+  /// summary: `ScriptFindings.STALE` for the script, and `OutdatedSummaries.REASON` for the
+  /// recording.
   private static RecordingSummary summary(
       ConsoleRequest request, ResultFolder folder, Report report) {
     var result = new AnalysisOperations.OfResult(folder.bucket(), folder.path());

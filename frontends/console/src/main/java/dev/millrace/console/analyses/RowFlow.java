@@ -26,6 +26,9 @@ public record RowFlow(String kept, String duplicates, String rejected) {
         : Math.max(MIN_THICKNESS, TOTAL_THICKNESS * rows / Math.max(rows, report.rowsIn()));
   }
 
+  /// Draws a band that curves from the left edge, where its upper side is at `top`, to the right
+  /// edge, where it is centred on `middleAtEnd`. The path goes out along the upper side, and back
+  /// along the lower.
   private static String branch(double top, double middleAtEnd, double thickness) {
     double end = middleAtEnd - thickness / 2;
     return thickness == 0

@@ -26,11 +26,13 @@ public record SparklinePath(String sign, String path) {
     double low = Collections.min(line.lows());
     double high = Collections.max(line.highs());
     double span = Math.max(high - low, Math.max(MIN_SPAN * Math.abs(high), 1e-9));
+    // The value at the top edge, chosen so that the data is centred vertically.
     double top = (low + high + span) / 2;
     double width = WIDTH / (steps.getLast() + 1.0);
     var path = new StringBuilder();
     for (int i = 0; i < steps.size(); i++) {
-      // Extend each step to meet the previous one, so that a jump appears as a line.
+      // Draw a rectangle for each step (time interval) that has values. If the previous step is
+      // adjacent, extend the rectangle to meet it, so that a jump appears as a line.
       int before = i > 0 && steps.get(i - 1) + 1 == steps.get(i) ? i - 1 : i;
       path.append(
           String.format(

@@ -65,6 +65,8 @@ public final class StartPages {
       confirm(request, plan);
       return;
     }
+    // Ask for confirmation if the results would go to a risky location, such as one where more
+    // users could read them than can read the recordings.
     var preview = new ResultPreview(request);
     plan.items().stream()
         .map(item -> ((StoredSource) item.recording().files().getFirst()).ref())
@@ -74,6 +76,7 @@ public final class StartPages {
     if (preview.respondIfUnconfirmed("Start analysis")) {
       return;
     }
+    // The field `save` has a name if the user wants to keep the answers as a new template.
     String name = request.form().text("save").strip();
     if (!name.isEmpty()) {
       new Templates(request.millrace()).add(plan.templateWithAnswers(name));
@@ -146,6 +149,7 @@ public final class StartPages {
     BucketName bucket = selection.folder().bucket();
     Recordings recordings = new Recordings();
     for (ObjectKey key : selection.files()) {
+      // A `.dat` file holds the samples of a WFDB recording, whose main file is the `.hea` header.
       if (Recordings.isMainFile(Folder.nameOf(key)) || key.value().endsWith(".dat")) {
         recordings.add(StoredSource.of(files, ObjectRef.current(bucket, key)), key.value());
       } else {

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The Backup page and its dialogs.
+/// The Backup page and its dialogs. A *target* is a place where backups are stored.
 public final class BackupPages {
 
   public static final String PATH = "/backup";
@@ -84,6 +84,8 @@ public final class BackupPages {
           request.done("Cancelled.", PATH);
         });
     routes.post(PATH + "/schedule", BackupPages::schedule);
+    // A store that was restored from a backup stays paused until an administrator confirms the
+    // restore. `/expiring` is a dry run that shows what would then expire, and `/resume` confirms.
     routes.get(
         PATH + "/expiring",
         request ->
@@ -161,6 +163,8 @@ public final class BackupPages {
     }
   }
 
+  /// Handles the dialog that shows a new target's recovery key. It starts the first backup, and
+  /// schedules daily backups if the user asked for them and there is no schedule yet.
   private static void begin(ConsoleRequest request) {
     if (request.form().checked("daily")
         && status(request).schedule().interval() == BackupInterval.OFF) {

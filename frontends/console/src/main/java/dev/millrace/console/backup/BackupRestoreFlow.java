@@ -71,6 +71,8 @@ public final class BackupRestoreFlow {
     this.preview = new ChangePreview(request);
   }
 
+  /// Starts the first dry run. Its choices skip files that differ from the backup or have been
+  /// moved, so that only missing files are restored.
   void begin() {
     var place = SnapshotPages.Place.of(request);
     var files =
@@ -133,6 +135,7 @@ public final class BackupRestoreFlow {
     GetFiles files = task.request().files().orElseThrow();
     Optional<BackupReport> report = task.report();
     Optional<ChangePlan> plan = report.flatMap(BackupReport::plan);
+    // Files that the restore leaves alone don't need the user's confirmation.
     List<ChangePreview.Section> changes =
         plan.stream()
             .flatMap(it -> it.items().stream())

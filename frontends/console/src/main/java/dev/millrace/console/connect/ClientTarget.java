@@ -43,6 +43,8 @@ record ClientTarget(String url, List<X509Certificate> chain) {
     }
   }
 
+  /// Whether a name in the certificate covers the host. IP addresses are compared by value. A host
+  /// name also matches a wildcard for its first label, as `a.example.org` matches `*.example.org`.
   private boolean matches(String name) {
     String host = host();
     return Hosts.literal(host).isPresent()

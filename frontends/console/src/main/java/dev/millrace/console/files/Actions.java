@@ -23,6 +23,9 @@ public record Actions(Caller caller, Optional<Folder> folder) {
                 || caller.grants().stream().anyMatch(it -> it.rights().contains(right)));
   }
 
+  /// Returns the URL to which a button submits the selection. Two actions are handled by the
+  /// analysis pages: `/confirm` is the Analyse button, and `/delete-data` is the Delete button,
+  /// which warns if analyses depend on the files.
   public String url(String action) {
     boolean isAnalysisAction = action.equals("/confirm") || action.equals("/delete-data");
     return folder

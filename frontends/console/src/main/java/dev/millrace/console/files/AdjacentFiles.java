@@ -13,8 +13,8 @@ import java.util.Optional;
 /// @param page the page of the listing that contains the file
 public record AdjacentFiles(
     ListingCursor page, Optional<ObjectKey> previous, Optional<ObjectKey> next) {
-  /// Listings can't go backwards, so an unsorted folder is read from its start, for at most this
-  /// many pages.
+  /// A folder that is too large to sort is shown in key order. Listings can't go backwards, so
+  /// finding the previous file there means reading from the start, for at most this many pages.
   private static final int MAX_PAGES = 100;
 
   static AdjacentFiles of(Files files, Folder folder, Order order, ObjectKey key) {

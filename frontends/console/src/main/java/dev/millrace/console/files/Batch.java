@@ -64,6 +64,11 @@ record Batch(
         .map(Optional::orElseThrow);
   }
 
+  /// Reads about `ROWS` entries, first from the selected files and then from the selected folders.
+  ///
+  /// @param firstIndex the selected item at which to start, counting the files before the folders
+  /// @param lastKey the last key that was already read if that item is a folder, or else an empty
+  ///   string
   private static Batch read(
       Files files, Selection selection, long firstIndex, String lastKey, boolean includeDeleted) {
     List<Listed> entries = new ArrayList<>();

@@ -45,6 +45,8 @@ public final class ChangePreview {
       return new Section(item.consequence().heading(), item.count(), item.names());
     }
 
+    /// Returns a hash for each line, and one for the number of entries that aren't shown, so that a
+    /// change in that number also needs a new confirmation.
     private Stream<String> hashes() {
       return Stream.concat(
               lines.stream(),
@@ -119,6 +121,7 @@ public final class ChangePreview {
   /// Previews a copy or a restore, and responds with a dialog if it would destroy, lock or expose
   /// something that the user hasn't confirmed.
   ///
+  /// @param files the files that the action would write into `bucket`
   /// @param fields the fields that repeat the request
   /// @return true if it has responded, in which case the caller must change nothing
   public boolean respondIfUnconfirmed(

@@ -41,6 +41,13 @@ public final class EraseDialog {
     routes.post("/files/{bucket}/erase", request -> erase(request, false));
   }
 
+  /// Previews or performs an erasure, and shows the outcome. The form has these fields:
+  ///
+  /// - `mixed` also destroys results that derive partly from other files, and `all` even those that
+  ///   only may derive from the selection. By default, only the selection and what derives solely
+  ///   from it are destroyed.
+  /// - `spare` lists files and folders to exclude, each as `BUCKET/PATH`.
+  /// - `until` is the cutoff time from the dry run. Anything stored at the path later is kept.
   private static void erase(ConsoleRequest request, boolean dryRun) {
     Permission.ADMINISTRATOR.check(request.caller(), "erase");
     Selection selection = Selection.of(request);

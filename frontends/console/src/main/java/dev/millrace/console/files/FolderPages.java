@@ -193,7 +193,10 @@ public final class FolderPages {
         request.problem(new MillraceException(code, request.form().text("message"))));
   }
 
-  /// Tells the upload script which of its files already exist, as a JSON array of booleans.
+  /// Tells the upload script which of its files already exist, as a JSON array of booleans. The
+  /// header `Millrace-Replaces` says whether an upload would replace such a file permanently.
+  /// `Millrace-Cutoff` is the catalog's position before this check. The script sends it with those
+  /// uploads, so that a file that changes in the meantime isn't replaced.
   private static void existing(ConsoleRequest request) {
     BucketName bucket = Folder.of(request).bucket();
     Files files = request.files();

@@ -47,6 +47,7 @@ public record FolderSize(
   /// Returns the sizes of the folders on one page, in the same order.
   static List<FolderSize> of(Files files, List<Folder> folders) {
     List<FolderSize> sizes = new ArrayList<>();
+    // The folders share one budget of keys. Once a folder uses it up, the rest stay uncounted.
     long left = PAGE_KEYS;
     for (Folder folder : folders) {
       sizes.add(uncounted(folder).countMore(files, left));

@@ -146,6 +146,8 @@ public final class MoveForm {
     int index = Math.clamp(form.number("part").orElse(0L), 0, parts.partCount() - 1);
     Optional<String> runningMoveId = form.optional("move");
     Optional<Progress> progress;
+    // Poll the running part, or else start the next one. Only the first part may need a dialog,
+    // because that dialog covers all parts.
     if (runningMoveId.isPresent()) {
       progress =
           Optional.of(
@@ -165,6 +167,10 @@ public final class MoveForm {
 
   /// Plans all parts, and starts the first one if nothing needs confirmation or the user has
   /// confirmed all of it. Otherwise, responds with the confirmation dialog and returns empty.
+  ///
+  /// @param offersReplace whether the user may choose to replace a file whose name is taken
+  /// @param renumbers whether the user has just chosen to keep both files. The earlier confirmation
+  ///   then doesn't count, because it was given for the names without numbers
   private Optional<Progress> startOrAsk(
       String verb, List<List<Renamed>> parts, boolean offersReplace, boolean renumbers) {
     var all = new Plan(0, 0, false, 0, List.of(), List.of());
@@ -174,11 +180,13 @@ public final class MoveForm {
           request.call(
               MoveOperations.PLAN,
               new Request(part, form.checked("join"), Optional.empty(), false, false, cutoff()));
+      // Two cases are errors rather than questions: a merge of folders that the user hasn't agreed
+      // to, and a rename to a name that is taken. Starting the part makes the store report them.
       if ((plan.merges() && !form.checked("join"))
           || (!offersReplace
               && !preview.isConfirmed()
               && plan.conflicts().contains(part.getFirst().to()))) {
-        return Optional.of(start(part)); // Let the store report the error.
+        return Optional.of(start(part));
       }
       all =
           new Plan(

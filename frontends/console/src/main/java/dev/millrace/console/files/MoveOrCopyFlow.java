@@ -90,6 +90,7 @@ public final class MoveOrCopyFlow {
 
   private void run() {
     List<Renamed> paths = selection.renamesInto(target);
+    // Only the first request of a copy checks the destination and asks for confirmation.
     if (index == 0 && after.isEmpty()) {
       requireTargetOutsideSelection();
       var fields = Map.of("items", selection.items(), "target", Url.encode(target.path()));
@@ -136,6 +137,8 @@ public final class MoveOrCopyFlow {
     }
   }
 
+  /// Lists the files that copying one selected item would create. If the item's name is taken in
+  /// the destination, the copy gets a numbered name.
   private Stream<Arrival> arrivals(Renamed item) {
     String path = item.from().path();
     String to = Listing.freePath(files, target.bucket(), item.to().path());
