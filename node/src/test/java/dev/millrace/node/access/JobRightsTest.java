@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,6 +97,7 @@ final class JobRightsTest {
   }
 
   @Test
+  @Tag("needs:sandbox")
   void aWritableBindOfAStepNeedsWriteAndDeletePermission() {
     Millrace user = reader("stella", "project");
     Step step =
