@@ -20,7 +20,7 @@ public final class Parallel implements AutoCloseable {
 
   private final Semaphore permits = new Semaphore(PERMITS);
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
+  private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private final StopSignal stop;
 
   public Parallel(StopSignal stop) {
@@ -44,7 +44,7 @@ public final class Parallel implements AutoCloseable {
             if (failure.get() == null) {
               transfer.run();
             }
-          } catch (RuntimeException e) {
+          } catch (RuntimeException | Error e) {
             failure.compareAndSet(null, e);
             stop.request();
           } finally {
@@ -66,9 +66,11 @@ public final class Parallel implements AutoCloseable {
   }
 
   private void throwIfFailedOrStopped() {
-    RuntimeException first = failure.get();
-    if (first != null) {
-      throw first;
+    if (failure.get() instanceof RuntimeException exception) {
+      throw exception;
+    }
+    if (failure.get() instanceof Error error) {
+      throw error;
     }
     stop.check();
   }

@@ -1,0 +1,19 @@
+package dev.millrace.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.cli.local.StopSignal;
+import org.junit.jupiter.api.Test;
+
+final class ParallelTest {
+  @Test
+  void aTransferThatThrowsAnErrorDoesNotCountAsFinished() {
+    Error error = new StackOverflowError();
+    try (Parallel transfers = new Parallel(new StopSignal())) {
+      transfers.start(1, () -> {
+        throw error;
+      });
+      assertThatThrownBy(transfers::finish).isSameAs(error);
+    }
+  }
+}
