@@ -46,6 +46,7 @@ public final class CsvWriter {
     int at = reserve(text.length());
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
+      // The characters up to the comma include control characters, the space, `"` and `+`.
       if (c <= ',' || c > 'z' || c == ';' || (i == 0 && (c == '-' || c == '=' || c == '@'))) {
         return false;
       }
@@ -106,7 +107,8 @@ public final class CsvWriter {
   }
 
   /// Reserves space for a cell, one decimal place and the line end. Returns the offset at which the
-  /// cell starts.
+  /// cell starts. It also writes the separating comma, which the first cell of a row overwrites.
+  /// Nothing counts as added until [#endCell].
   private int reserve(int bytes) {
     if (length + bytes + ",.0\n".length() > row.length) {
       row = Arrays.copyOf(row, 2 * row.length + bytes);

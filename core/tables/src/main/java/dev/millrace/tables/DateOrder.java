@@ -37,6 +37,8 @@ public final class DateOrder {
   private long dates;
   private @Nullable DateText last;
 
+  /// Records the evidence that one date gives. Add the dates in row order, because each is compared
+  /// with the previous one.
   public void add(long line, String text, DateText date) {
     dates++;
     if (date.fixedOrder().isPresent()) {
@@ -77,6 +79,8 @@ public final class DateOrder {
     }
     Set<TimeFormat> indicatedOrders = provenOrders.isEmpty() ? ordersWithoutJump : provenOrders;
     if (indicatedOrders.size() == 1) {
+      // Warn if every date could also have the year first, as `25/04/24` could, and no step across
+      // midnight has confirmed the order. Dates with dots, such as `25.04.24`, get no warning.
       if (yearMayBeFirst
           && ordersWithoutJump.isEmpty()
           && !ambiguousDates.first().matches("\\d+\\..*")) {

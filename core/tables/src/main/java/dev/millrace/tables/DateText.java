@@ -38,19 +38,27 @@ public record DateText(
   /// The template for an ISO timestamp. Each digit is the highest one allowed in its position.
   private static final String ISO_SHAPE = "9999-19-39T29:59:59";
 
+  /// Matches a time such as `22:00`, `22:00:05.250` or `10:00 p.m.`. The groups are the hours,
+  /// minutes, seconds, fraction of a second, and half of the day (`a` or `p`).
   private static final String TIME =
       "(?<h>\\d{1,3}):(?<m>[0-5]?\\d)(?::(?<s>[0-5]?\\d)(?:[.,:](?<f>\\d{1,9}))?)?(?![\\d:])"
           + "(?: ?(?<half>[ap])\\.? ?m\\b\\.?)?";
+
+  /// Matches a time without a date, such as `[22:00]`, `22:00 Uhr` or `2 d 03:15:00`.
   private static final Pattern TIME_ONLY =
       Pattern.compile(
           "(?i)\\[?(?:(?<days>\\d{1,4}) ?d(?:ays?)?,? )?" + TIME + "(?: ?(?:h|uhr))?]?");
+
+  /// Finds the time within a date, with its UTC offset if it has one, such as `T22:00:00+01:00`.
   private static final Pattern TIME_IN_DATE =
       Pattern.compile(
           "(?i)(?:(?<=\\d)T|(?<!\\d))"
               + TIME
               + "(?: ?(?:UTC|GMT)?(?<offset>[-+]\\d\\d?(?::?\\d\\d)?)(?![-./\\d]))?");
 
-  /// Matches a date followed by a time whose separators aren't colons, or that has no separators.
+  /// Matches a date followed by a time whose separators aren't colons, or that has no separators,
+  /// such as `2027-03-15_22-00-00` or `20270315T220000`. The groups are the date, hours, separator,
+  /// minutes, seconds, and any fraction or `Z`.
   private static final Pattern TIME_WITHOUT_COLONS =
       Pattern.compile(
           "(.{7,}?\\d)[ T_-](\\d\\d?)([-._h]?)(\\d\\d)(?:\\3(\\d\\d))?(?<=\\d[-._h]\\d\\d|\\d{4})((?:\\.\\d+)?Z?)");
@@ -110,7 +118,8 @@ public record DateText(
     return timeOfDay(text) >= 0 || minutesAndSeconds(text) >= 0 || parse(text) != null;
   }
 
-  /// Parses a text, or returns null when the text is not a date in any order.
+  /// Parses a text, or returns null when the text is not a date in any order. It first finds and
+  /// removes the time of day, and then reads the date from what remains.
   public static @Nullable DateText parse(String text) {
     if (text.length() < "1/1/27".length() || text.length() > MAX_CHARS) {
       return null;
@@ -122,10 +131,13 @@ public record DateText(
     Matcher time = TIME_IN_DATE.matcher(rest);
     try {
       if (!time.find()) {
+        // Without a time, don't mistake a number, a list of numbers such as `1, 2, 3`, or text with
+        // brackets for a date.
         return Numbers.isNumber(text) || text.matches(".*[(\\[].*|[\\d ,;]*")
             ? null
             : date(rest, -1, null);
       }
+      // `ZoneOffset` needs two digits for the hours before a colon, so `+1:00` becomes `+01:00`.
       String offset = time.group("offset");
       return date(
           rest.substring(0, time.start()) + ' ' + rest.substring(time.end()),
@@ -136,6 +148,8 @@ public record DateText(
     }
   }
 
+  /// Rewrites a time without colons, so that `20270315T220000` becomes `20270315 22:00:00`. Text
+  /// such as `March 15 2027` is left alone, because its last number is the year rather than 20:27.
   private static String withColons(String text) {
     Matcher match = TIME_WITHOUT_COLONS.matcher(text);
     return match.matches() && !match.group(1).matches("\\p{L}[^\\d]*\\d+")
@@ -143,6 +157,11 @@ public record DateText(
         : text;
   }
 
+  /// Reads the three numbers of a date from text whose time has been removed. A month name counts
+  /// as one of them, and shows their order, as does a first number above 31. Eight digits are read
+  /// as `yyyyMMdd`, but only if there was a time. Returns null if the text isn't a valid date.
+  ///
+  /// @param micros the time of day, or -1 if the text had none
   private static @Nullable DateText date(
       String text, long micros, @Nullable ZoneOffset writtenOffset) {
     List<Integer> numbers = new ArrayList<>(3);
@@ -184,6 +203,7 @@ public record DateText(
         : date;
   }
 
+  /// Returns the month that a word names, from 1 to 12, or 0 if it names none.
   private static int month(String word) {
     return IntStream.range(0, MONTHS.size())
             .filter(i -> MONTHS.get(i).matcher(word).lookingAt())
@@ -197,6 +217,7 @@ public record DateText(
   /// @return microseconds since 1970, as from [#epochMicrosIn], or [#NONE] for any other form
   public static long parseIso(String text) {
     int end = text.length() - (text.endsWith("Z") ? 1 : 0);
+    // The seconds may be followed by a point and one to six digits. A space may replace the `T`.
     int secondsEnd = ISO_SHAPE.length();
     if (end < secondsEnd || end == secondsEnd + 1 || end > secondsEnd + 7) {
       return NONE;
@@ -209,6 +230,8 @@ public record DateText(
         return NONE;
       }
     }
+    // Start with the seconds since midnight. Appending six digits of the fraction, padded with
+    // zeros, turns them into microseconds.
     long micros = digits(text, 11, 13) * 3600L + digits(text, 14, 16) * 60L + digits(text, 17, 19);
     for (int i = secondsEnd + 1; i < secondsEnd + 7; i++) {
       micros = micros * 10 + (i < end ? text.charAt(i) - '0' : 0);

@@ -53,8 +53,9 @@ final class IsoDateCells {
     return entry.startsWith("xl/worksheets/");
   }
 
-  /// Copies a sheet while replacing the type, closes the input, and returns whether there was any
-  /// such cell.
+  /// Copies a sheet while replacing each ` t="d"` with ` t="str"`, whichever quotes it uses. Closes
+  /// the input, and returns whether there was any such cell. The last five bytes are kept in a
+  /// `long`, so that a match may span two blocks.
   private static boolean replace(InputStream in, OutputStream out) throws IOException {
     try (in) {
       byte[] block = new byte[1 << 16];

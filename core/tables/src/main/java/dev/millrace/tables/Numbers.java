@@ -19,6 +19,9 @@ public final class Numbers {
     return parse(text, 0, text.length(), mark);
   }
 
+  /// Parses part of a string. A plain number of up to 15 digits takes a fast path: `36.6` is read
+  /// as the digits 366 and the divisor 10. The divisor is 0 until the decimal mark has been seen.
+  /// More digits, an exponent, a plus sign or a Unicode minus sign need `parseGeneral`.
   static double parse(String text, int from, int to, char mark) {
     long digits = 0;
     long divisor = 0;
@@ -48,6 +51,7 @@ public final class Numbers {
     }
     String plain = text.replace(mark, '.').replace('\u2212', '-');
     double value = GENERAL.matcher(plain).matches() ? Double.parseDouble(plain) : Double.NaN;
+    // Adding 0.0 turns negative zero into zero.
     return Math.abs(value) <= LARGEST ? value + 0.0 : Double.NaN;
   }
 

@@ -10,7 +10,10 @@ import java.util.RandomAccess;
 /// most cells are read as numbers.
 public final class PlainCells extends AbstractList<String> implements RandomAccess {
   private final String row;
+
+  /// For each cell, the index in `row` just after its last character.
   private int[] ends = new int[8];
+
   private int size;
 
   PlainCells(String row, char separator) {
@@ -31,6 +34,7 @@ public final class PlainCells extends AbstractList<String> implements RandomAcce
         cells instanceof PlainCells plain
             ? Numbers.parse(plain.row, plain.start(index), plain.ends[index], mark)
             : Double.NaN;
+    // The fast path sees the untrimmed text, so if it fails, try again with the trimmed cell.
     return Double.isNaN(number) ? Numbers.parse(cells.get(index), mark) : number;
   }
 

@@ -22,6 +22,9 @@ record Section(
   static final int ANY = -1;
 
   /// Returns the section under the first header. An unnamed column is included if it has content.
+  ///
+  /// The layout is inferred from the first data rows, up to the next row that looks like a header
+  /// because it has several cells but no number or time.
   static Section first(TableStart start, Dialect dialect) {
     List<List<String>> rows = start.data().stream().map(Rows.Line::cells).toList();
     List<List<String>> sectionRows =
@@ -44,6 +47,8 @@ record Section(
       return new Section(
           IntStream.range(0, widestRow).boxed().toList(), width, ANY, widestRow, true);
     }
+    // `padded` counts the rows that have the usual number of cells and nothing beyond the last
+    // column. `shorter` counts the rows that have too few cells, but more than one.
     long padded =
         sectionRows.stream()
             .filter(
@@ -84,6 +89,8 @@ record Section(
     return new Section(columns, minCells, paddedCells, width, inPlace && width == tableWidth);
   }
 
+  /// Whether a row has more cells than the header allows. Extra cells are allowed only if they are
+  /// all empty, and the row's length agrees with `paddedCells`.
   boolean tooLong(List<String> cells) {
     return cells.size() > columns.size()
         && !((paddedCells == ANY || cells.size() == paddedCells)

@@ -75,6 +75,8 @@ final class Separator {
     return cells == null ? 0 : cells.size() - 1;
   }
 
+  /// Returns the largest number of lines that `separator` splits into the same number of cells.
+  /// Lines that it doesn't split at all don't count.
   private static int linesOfOneWidth(List<String> lines, char separator) {
     Map<Integer, Integer> linesByWidth = new HashMap<>();
     for (String line : lines) {

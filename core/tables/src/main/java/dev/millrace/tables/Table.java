@@ -145,6 +145,7 @@ public final class Table {
       for (Rows.Line line; (line = rows.nextFilled(checkCancelled)) != null; ) {
         try {
           if (line.number() > start.lastLine() && table.isHeader(line)) {
+            // Called only to throw `MoreColumns` if this header has new names.
             var _ = table.section(line);
           }
         } catch (MoreColumns more) {
@@ -273,6 +274,10 @@ public final class Table {
         && Character.isDigit(text.charAt(colon + 1));
   }
 
+  /// Maps the names in a later header to the table's columns. If a name occurs several times, each
+  /// occurrence takes the next column of that name.
+  ///
+  /// @throws MoreColumns if the table has no column for some of the names
   private Section section(Rows.Line header) {
     List<String> written = TableStart.names(header);
     if (written.equals(start.names())) {

@@ -101,6 +101,8 @@ public final class TableFile {
     return begins(file.bytes(0, 4), "1f8b");
   }
 
+  /// Whether the file starts with `BZh`, a block size, and the magic number of either a block or
+  /// the end of the stream.
   public static boolean isBzip2(Source file) {
     return HexFormat.of()
         .formatHex(file.bytes(0, 10))
@@ -116,6 +118,9 @@ public final class TableFile {
     return HexFormat.of().formatHex(bytes, 0, Math.min(4, bytes.length)).startsWith(hex);
   }
 
+  /// Detects the encoding from a byte order mark. UTF-16 without a mark is recognized by the zero
+  /// bytes in its first two characters. Any other text is UTF-8 if it is valid as such, and
+  /// otherwise Windows-1252.
   private static Charset charset(byte[] head) {
     if (begins(head, "fffe0000") || begins(head, "0000feff")) {
       return StandardCharsets.UTF_32;

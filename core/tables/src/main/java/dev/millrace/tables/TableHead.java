@@ -32,6 +32,7 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
       throws IOException {
     var reader = new Reader(file, stated.encoding(), checkCancelled);
     Rows.Opener found = TableFile.of(file, stated, Rows.Bounds.FREE_TEXT);
+    // Only a detected separator is corrected: not one that the user specified, nor a workbook's.
     Rows.Opener opener =
         found.dialect().separator().equals(stated.separator()) || TableFile.isZip(file)
             ? found
@@ -68,6 +69,9 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
   private static Rows.Line firstRow(List<Rows.Line> rows, TableStart start) {
     int title = Math.min(start.title().size(), rows.size() - 1);
     int width = filledWidth(rows.get(title).cells());
+    // `title` is the number of title rows, and therefore the index of the header. The title is
+    // clearly separated if a blank line precedes the header, none follows it, and some title row
+    // is narrower than it.
     boolean blankLineEndsTitle =
         title > 0
             && !start.names().isEmpty()
@@ -92,6 +96,11 @@ public record TableHead(Rows.Opener opener, List<Rows.Line> rows, Rows.Line firs
 
     /// Corrects the detected separator. Detection is designed for recordings, whereas in free text,
     /// spaces and semicolons can outnumber the real separator.
+    ///
+    /// A separator is kept if the rows form a *rectangle*, meaning that all have the same number of
+    /// cells, and more than one. A space is never kept in a `.csv` or `.tsv` file. A single column
+    /// that was wrongly split at its commas is reopened with another separator. In the remaining
+    /// cases, the first separator that gives a rectangle is preferred.
     Rows.Opener withCorrectedSeparator(Rows.Opener found) throws IOException {
       String separator = found.dialect().separator().orElseThrow();
       List<Rows.Line> rows = head(found);

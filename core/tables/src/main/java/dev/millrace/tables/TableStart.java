@@ -72,6 +72,8 @@ public record TableStart(
           i++) {
         chars += row.text().length();
         List<String> cells = row.cells();
+        // A candidate has several cells and no numbers, and includes both an expected name and a
+        // measurement. Only the first candidate is examined.
         if (i > 0
             && cells.size() > 1
             && !Character.isDigit(row.text().charAt(0))
@@ -104,7 +106,9 @@ public record TableStart(
             < 2;
   }
 
-  /// The start of a table whose title has at least `skipped` rows.
+  /// Reads the start of a table whose title has at least `skipped` rows. The search for the header
+  /// begins after those rows, after the last marker line such as `[Data]`, and after any YAML front
+  /// matter. `first` is the index of the row at which it begins.
   private static TableStart readSkipping(
       String file, Rows.Opener table, HeaderHints hints, int skipped, Runnable checkCancelled)
       throws IOException {
@@ -144,7 +148,8 @@ public record TableStart(
   }
 
   /// Counts the rows of YAML front matter, which is a block of settings between two lines of `---`.
-  /// A header between two such lines has no settings, and doesn't count.
+  /// More than half of the block's lines must look like settings (`name: value`, `name=value` or
+  /// `- item`), so that a header between two such lines isn't mistaken for front matter.
   private static int frontMatterRows(List<Rows.Line> rows) {
     if (rows.isEmpty() || !rows.getFirst().text().strip().matches("-{3,}")) {
       return 0;
@@ -213,6 +218,8 @@ public record TableStart(
   private static final class Search {
     private final List<Rows.Line> rows;
     private final HeaderHints hints;
+
+    /// The number of cells in a typical data row, including empty ones.
     private final int rowCells;
 
     /// The number of cells in a typical data row, up to its last non-empty cell.
@@ -222,11 +229,13 @@ public record TableStart(
     /// only text.
     private final int valueColumn;
 
+    /// The index at which the first run of data rows begins, or the number of rows if none does.
     private final int dataStart;
 
     Search(List<Rows.Line> rows, HeaderHints hints) {
       this.rows = rows;
       this.hints = hints;
+      // Sample the second half of the rows, which is the most likely to be past the title.
       List<List<String>> later =
           rows.stream().skip(rows.size() / 2).limit(100).map(Rows.Line::cells).toList();
       this.rowCells = mode(later.stream().mapToInt(List::size));
@@ -277,6 +286,10 @@ public record TableStart(
     }
 
     /// Returns the index of the first header row, or -1 if there is no header.
+    ///
+    /// The best-scoring row above the data wins. A row of units directly below the best row so far
+    /// doesn't compete. In a table with values, a tie goes to the later row. If the winner repeats
+    /// an earlier header of the same table, that earlier header is returned.
     int header() {
       int best = -1;
       int bestScore = 0;
@@ -311,6 +324,8 @@ public record TableStart(
       if (SETTING.matcher(cells.getFirst()).matches()) {
         return 0;
       }
+      // In a table with one column, the header is a single name that isn't a value, a setting or a
+      // placeholder such as `NA`. If there are values, it is at most two rows above the first.
       if (filledCells == 1 && cells.size() <= rowCells) {
         boolean plain =
             names.size() == 1 && !names.getFirst().matches("(?i).*[:=,\t].*|nan?|null|\\W*");
@@ -331,10 +346,14 @@ public record TableStart(
       if (firstValue(names) >= 0) {
         return hasNumberedColumns ? 1 : 0;
       }
+      // A header spans at least two columns, and more than half of the data's. It may be narrower
+      // than half if it is directly above the data, and has an expected name and a measurement.
       boolean wideEnough =
           filledWidth(cells) >= 2
               && (cells.size() * 2 > filledCells
                   || (expected && lastBeforeData && names.stream().anyMatch(hints::isMeasurement)));
+      // Without an expected name, the row must be as wide as the data or directly above it. It must
+      // not be a comment such as `# rate: 1`, nor follow a data row that starts with a value.
       boolean fits =
           expected
               || (filledCells > 1
@@ -353,6 +372,8 @@ public record TableStart(
         return false;
       }
       List<String> cells = rows.get(row).cells();
+      // Such a row has no values and no expected column names. A name is tolerated if it is also a
+      // unit, or contains `_` or `/`.
       return firstValue(cells) < 0
           && cells.stream()
               .noneMatch(cell ->
@@ -363,6 +384,10 @@ public record TableStart(
 
     /// Whether a row is an earlier header of the same table. A recorder writes a header each time
     /// it starts, and the first may have fewer names.
+    ///
+    /// The row must have several names and no values, and be followed by a row with values. Most of
+    /// its names must occur in the `later` header. Alternatively, both may start with the same
+    /// name, if the following row has its first value in the same column as the data.
     private boolean isEarlierHeader(int row, List<String> later) {
       List<String> names = names(rows.get(row));
       Set<String> keys = later.stream().map(hints::key).collect(Collectors.toSet());

@@ -63,6 +63,8 @@ final class TextRows implements Rows {
         && readAheadTo(extraLines)) {
       Ahead next = ahead.get(extraLines++);
       text.append(next.lineEnd()).append(next.line());
+      // The new line starts inside a quoted cell. Prefixing a quote lets it be scanned on its own,
+      // instead of rescanning the whole row for each line.
       end = scan('"' + next.line(), separator, new ArrayList<>());
     }
     cells.clear();
@@ -161,6 +163,7 @@ final class TextRows implements Rows {
       while (end < bufferLimit && buffer[end] != '\n' && buffer[end] != '\r') {
         end++;
       }
+      // Fast path: the whole line is in the buffer, and doesn't start with a byte order mark.
       if (end < bufferLimit && partial.isEmpty() && buffer[bufferPosition] != '\uFEFF') {
         String line = new String(buffer, bufferPosition, end - bufferPosition);
         afterCarriageReturn = buffer[end] == '\r';

@@ -90,6 +90,8 @@ final class Workbook implements Rows.Opener {
 
   @Override
   public Rows open() {
+    // The options read the cell formats, and turn an unparsable cell into an error cell instead of
+    // an exception.
     ReadableWorkbook book =
         withParseErrors(() ->
             new ReadableWorkbook(
@@ -147,6 +149,8 @@ final class Workbook implements Rows.Opener {
         : text(cell);
   }
 
+  /// Rejects a workbook that could exhaust the library's memory: one with an archive entry that
+  /// unpacks to more than its declared size or its limit, or with an impossible cell address.
   private void checkUnpackedSize(byte[] workbook) throws IOException {
     try (var zip = ZipFile.builder().setByteArray(workbook).get()) {
       for (var entry : Collections.list(zip.getEntries())) {
@@ -218,6 +222,8 @@ final class Workbook implements Rows.Opener {
             || format.matches("(?i).*[ydhs].*"))) {
       return CsvWriter.plain(value);
     }
+    // The format is a date or time, so the value counts days. A format with a year but no hours
+    // shows only a date. Small values are durations or times of day: 1.5 becomes `1 d 12:00:00`.
     boolean showsOnlyDay = (id >= 14 && id <= 17) || format.matches("(?i)[^h]*y[^h]*");
     if (value < (showsOnlyDay ? 1 : LONGEST_DURATION_DAYS)) {
       Duration elapsed = Duration.ofMillis(Math.round(value * DAY_MILLIS));

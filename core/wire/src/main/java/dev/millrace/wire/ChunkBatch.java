@@ -24,6 +24,9 @@ import java.util.Optional;
 /// | id in the volume: 8 | plaintext bytes: 4 | header bytes: 4 | recovery header |
 /// ```
 ///
+/// A *frame* is an encrypted block with up to 128 KiB of data. The *recovery header* is the
+/// metadata from which `catalog rebuild` can recreate a chunk's catalog entry.
+///
 /// @param chunks the chunks, each of which has a single frame
 public record ChunkBatch(List<EncryptedChunk> chunks) {
   public static final int MAX_CHUNKS = 64;

@@ -24,9 +24,10 @@ import javax.xml.stream.XMLStreamReader;
 public record XmlElement(String name, String text, List<XmlElement> children) {
   private static final int MAX_DEPTH = 16;
 
-  /// This limit is enough for 10,000 parts with all their fields.
+  /// This limit is enough to list the 10,000 parts of a multipart upload with all their fields.
   private static final int MAX_ELEMENTS = 100_000;
 
+  /// An element whose end tag hasn't been read yet.
   private record Open(String name, StringBuilder text, List<XmlElement> children) {}
 
   public XmlElement {
@@ -58,6 +59,7 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
   }
 
   private static XmlElement read(XMLStreamReader reader) throws XMLStreamException {
+    // The stack of open elements. A nameless one at the bottom receives the root as its child.
     Deque<Open> path = new ArrayDeque<>();
     path.push(new Open("", new StringBuilder(), new ArrayList<>()));
     int count = 0;

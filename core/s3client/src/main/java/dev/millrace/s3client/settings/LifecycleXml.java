@@ -105,10 +105,14 @@ public final class LifecycleXml {
   /// it.
   private static LifecycleRule.Filter filter(XmlElement rule) {
     Optional<XmlElement> filter = rule.optional("Filter");
+    // S3's older form has a `Prefix` directly in the rule, and no `Filter`. The last argument of
+    // `LifecycleRule.Filter` records whether that form was used.
     if (filter.isEmpty()) {
       return new LifecycleRule.Filter(
           rule.text("Prefix"), List.of(), Optional.empty(), Optional.empty(), true);
     }
+    // Collect all conditions in one flat element: the rule's own `Prefix`, the children of
+    // `Filter`, and the children of any `And`.
     var conditions =
         new XmlElement(
                 "Filter",
@@ -120,6 +124,8 @@ public final class LifecycleXml {
                                 it.name().equals("And") ? it.children().stream() : Stream.of(it)))
                     .toList())
             .allowOnly("Prefix", "Tag", "ObjectSizeGreaterThan", "ObjectSizeLessThan");
+    // Several prefixes are accepted only if the longest implies the others, as `logs/2027/` implies
+    // `logs/`.
     List<String> prefixes = conditions.all("Prefix").stream().map(XmlElement::text).toList();
     Optional<String> longest = prefixes.stream().max(Comparator.comparingInt(String::length));
     if (!prefixes.stream().allMatch(prefix -> longest.orElseThrow().startsWith(prefix))) {

@@ -28,6 +28,9 @@ import java.util.Optional;
 ///  56  u64  expiry, in milliseconds since 1970
 /// ```
 ///
+/// A node's *generation* is a number that changes at each of its starts. The token records a
+/// one-byte *mark* of it, so that the storage node can reject tokens from before its restart.
+///
 /// @param client the node to which the token was issued
 /// @param start the [mark][#markOf] of the storage node's generation, or 0 if a master of an
 ///   earlier release issued the token

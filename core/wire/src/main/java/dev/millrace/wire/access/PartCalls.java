@@ -60,6 +60,7 @@ public final class PartCalls {
                   message.getRequests(),
                   message.getPartsList().stream().map(PartCalls::read).toList()));
 
+  /// Encodes a plain list of parts by reusing the message for a [Spread], with a count of 0.
   private static final Codec<List<Located>> PARTS =
       new Codec<>(
           parts -> SPREAD.write(new Spread(0, parts)), bytes -> SPREAD.read(bytes).cached());
@@ -103,6 +104,7 @@ public final class PartCalls {
 
   private static Located read(PartMessages.Part message) {
     List<NodeId> nodes = new ArrayList<>();
+    // Each node id takes two entries: its upper half, and then its lower half.
     for (int i = 0; i < message.getNodesCount(); i += 2) {
       nodes.add(new NodeId(new Id128(message.getNodes(i), message.getNodes(i + 1))));
     }

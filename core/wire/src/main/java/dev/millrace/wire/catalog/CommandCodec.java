@@ -23,7 +23,8 @@ import java.util.Optional;
 public final class CommandCodec {
   private CommandCodec() {}
 
-  /// Encodes a command together with its id.
+  /// Encodes a command together with its id. The 128-bit session id is stored as two fields:
+  /// `sessions`, the number of sessions that had been opened before it, and a `random` half.
   public static Command write(CommandId id, CatalogCommand<?> command) {
     return builder(command)
         .setId(
@@ -90,6 +91,8 @@ public final class CommandCodec {
       case CatalogCommand.CondemnChunks condemn -> message.setCondemnChunks(message(condemn));
       case CatalogCommand.ReplaceChunks replace -> message.setReplaceChunks(message(replace));
       case CatalogCommand.RewrapKeys rewrap -> message.setRewrapKeys(message(rewrap));
+      // `Fenced` wraps a command with the epoch of the balancer (job scheduler) that sent it. It
+      // has no message of its own, and is stored as a field of the inner command's message.
       case CatalogCommand.Fenced<?> fenced -> {
         return builder(fenced.command()).setBalancerEpoch(fenced.epoch());
       }
@@ -275,7 +278,8 @@ public final class CommandCodec {
     return message.build();
   }
 
-  /// Decodes the command in a message.
+  /// Decodes the command in a message. If the message has a balancer's epoch (0 means none), the
+  /// command is wrapped in `Fenced`.
   ///
   /// @throws dev.millrace.base.MillraceException HOME_VERSION
   public static CatalogCommand<?> read(Command message) {

@@ -72,6 +72,8 @@ final class GeneralRecordCodec {
         message.getLimit());
   }
 
+  /// Decodes a change. Its last component, the data format that it requires, matters only to the
+  /// sender and isn't transmitted, so it is decoded as 0 (any format).
   private static RecordChange fromProto(Command.ChangeRecords.Change row) {
     return new RecordChange(
         row.getKind(),

@@ -63,6 +63,7 @@ public record ListingRow(
               file = FileCodec.read(FileRow.parseFrom(in.readByteArray()));
           case VersionRow.ORIGIN_FIELD_NUMBER ->
               origin = Optional.of(ImportCodec.read(ImportOriginRow.parseFrom(in.readByteArray())));
+          // Tag 0 marks the end of the row. Any other field is skipped.
           default -> more = tag != 0 && in.skipField(tag);
         }
       }
@@ -82,6 +83,8 @@ public record ListingRow(
         origin);
   }
 
+  /// Reads the master key number, which is field 1 of the nested `WrappedKeyRow`, and skips the
+  /// wrapped key itself. Protobuf omits the field if it is 0.
   private static int masterKeyNumber(CodedInputStream in) throws IOException {
     int outer = in.pushLimit(in.readRawVarint32());
     int tag = in.readTag();

@@ -36,10 +36,12 @@ public final class ProgramCodec {
 
   public static ProgramRow write(Program program) {
     ProgramRow plain = plain(program);
-    // Use the plain form, which older releases can read, unless the program has settings or a newer
-    // way of splitting its input. A shipped folder doesn't need the extended form, although release
-    // 0.1 lacks that feature too: the folder's name contains a slash, so release 0.1 rejects it
-    // anyway.
+    // A program has two encodings. Older releases can read the plain one, and reject the extended
+    // one. The extended one is used for a program with settings or a newer way of splitting its
+    // input (its cut), so that an older release can't run it while ignoring those.
+    //
+    // Release 0.1 doesn't support folders that are shipped with the program either. They can use
+    // the plain encoding, because their names contain a slash, which that release rejects anyway.
     boolean needsExtendedCut =
         program instanceof Program.Executable executable && executable.cut().extended();
     if (!needsExtendedCut && program.settings().equals(ProgramSettings.NONE)) {

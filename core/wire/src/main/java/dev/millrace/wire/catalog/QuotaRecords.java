@@ -73,6 +73,8 @@ public record QuotaRecords(Function<GetRecord, Optional<StoredRecord>> reader) {
         .expecting(stored.map(StoredRecord::revision).orElse(0L));
   }
 
+  /// Returns an unconditional change that limits how many of an account's tasks may run at once, or
+  /// removes the limit if `slots` is empty.
   public static RecordChange setSlots(String account, Optional<Integer> slots) {
     return new RecordChange(
         SLOTS,

@@ -203,6 +203,8 @@ record ResultEncoding<R>(
                       .toList(),
                   answer.getVersions().getLast()));
 
+  /// Earlier jobs whose results may be partly reused. The protocol calls them *kin*, meaning jobs
+  /// with the same program and arguments. A job's `answer` is the version that holds its output.
   static final ResultEncoding<Page<CatalogQuery.ReusableJob>> REUSABLE_JOBS =
       new ResultEncoding<>(
           Answer.KindCase.KIN,
