@@ -43,9 +43,9 @@ public final class ProgramForm {
     this.forRule = forRule;
     this.originalChoice = base.map(JobSettings::choice);
     boolean sameProgram = originalChoice.equals(Optional.of(choice));
-    JobSettings other =
+    JobSettings freshSettings =
         base.map(it -> it.switchedTo(choice)).orElseGet(() -> JobSettings.defaults(choice));
-    this.original = sameProgram ? base.orElseThrow() : forRule ? other.forRule() : other;
+    this.original = sameProgram ? base.orElseThrow() : forRule ? freshSettings.forRule() : freshSettings;
     Program program = original.program();
     this.arguments =
         program instanceof Program.Instruction instructionProgram
