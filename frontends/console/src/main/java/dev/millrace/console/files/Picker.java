@@ -86,6 +86,8 @@ public record Picker(boolean inputs, Optional<Folder> open, Listing listing, Lis
     return new Picker(inputs, open, listing, chosen);
   }
 
+  /// Returns the user's top-level folder if there is exactly one, so that the picker can start
+  /// inside it instead of showing a list with one entry.
   private static Optional<Folder> onlyRoot(ConsoleRequest request) {
     return Optional.of(FolderPages.rootsOf(request))
         .filter(it -> it.size() == 1)

@@ -84,6 +84,8 @@ public sealed interface Preview {
     if (file.sizeBytes() == 0) {
       return new None();
     }
+    // The server converts an image if browsers can't show its format (it then has no media type),
+    // if it is too large to send, or if it would look too dark.
     if (converts(file.key())
         && (type.mediaType().isEmpty()
             || file.sizeBytes() > MAX_IMAGE_BYTES
@@ -111,6 +113,7 @@ public sealed interface Preview {
       return new None();
     }
     boolean whole = file.sizeBytes() <= maxBytes;
+    // Drop the last line, which the byte limit may have cut short.
     if (!whole && text.contains("\n")) {
       text = text.substring(0, text.lastIndexOf('\n') + 1);
     }
@@ -147,6 +150,8 @@ public sealed interface Preview {
     if (file.sizeBytes() > WorkbookHead.MAX_BYTES) {
       return new None();
     }
+    // Read one row and one column more than are shown, so that `clipped` can tell whether anything
+    // is left out.
     return WorkbookHead.read(
             () -> head(files, file, WorkbookHead.MAX_BYTES), index, maxRows + 1, MAX_COLUMNS + 1)
         .map(head -> {
@@ -163,6 +168,11 @@ public sealed interface Preview {
   }
 
   /// Parses the first lines of a file as a table. Returns empty if they don't contain one.
+  ///
+  /// @param file the bytes that were read to detect the format, which can be far more than the
+  ///   preview shows
+  /// @param lines the number of lines in the previewed text. Later rows are left out
+  /// @param cellChars the length at which a cell is truncated
   private static Optional<Preview> table(
       Source file, long lines, int cellChars, boolean whole, int maxRows) {
     TableHead head;
@@ -171,11 +181,14 @@ public sealed interface Preview {
     } catch (IOException | UnreadableTableException _) {
       return Optional.empty();
     }
+    // `head.first()` is the first row after any title lines. Give up if the title alone fills the
+    // preview.
     int first = head.rows().indexOf(head.first());
     if (head.first().number() > lines || first >= maxRows) {
       return Optional.empty();
     }
     List<List<String>> rows = new ArrayList<>();
+    // A `Table` always starts with a header, so a file without one gets a blank header.
     if (head.beginsWithData()) {
       rows.add(Collections.nCopies(head.first().cells().size(), ""));
     }

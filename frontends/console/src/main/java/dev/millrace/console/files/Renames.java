@@ -33,6 +33,7 @@ final class Renames {
   /// The requested new names, which a numbered name must avoid.
   private final Set<KeyScope> requestedNames = new HashSet<>();
 
+  /// For each requested name, how many numbered names have been tried. The first is `name (2)`.
   private final Map<KeyScope, Integer> numbersTriedByName = new HashMap<>();
 
   /// @param keepsBoth whether to add a number to a new name that is already taken
@@ -65,6 +66,9 @@ final class Renames {
         .toList();
   }
 
+  /// Whether the new name needs a number. With `keepsBoth`, it does if the name exists, or if
+  /// analysis results are stored under both the old and the new name. A file's results move with
+  /// it, so the two sets would collide.
   private boolean isTaken(Renamed one) {
     return keepsBoth
         && (Listing.exists(files, one.to().bucket(), one.to().path())

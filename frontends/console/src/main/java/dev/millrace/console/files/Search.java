@@ -26,8 +26,10 @@ import java.util.function.Consumer;
 /// empty strings. The store searches in steps: each call covers some of the files, and returns
 /// their matches and the position at which to continue.
 ///
-/// @param in the path of the folder to search
-/// @param near the path of the folder in which the user typed the search
+/// @param words the words to look for in file names
+/// @param in the path of the folder to search, or empty to search everywhere
+/// @param near the path of the folder in which the user typed the search. It doesn't restrict the
+///   search, but the page offers it as a choice for `in`
 /// @param from the first day, such as `2026-03-01`; `to` is the last day
 /// @param sort the order, as [Order#parse] reads it. If it is empty, matches are shown as they are
 ///   found
@@ -146,6 +148,7 @@ public record Search(
     long startNanos = request.clock().nanoTime();
     Optional<String> after = Optional.empty();
     do {
+      // A limit of 0 asks for the largest step that the store allows.
       Found found = request.call(FindOperations.FIND, toApiRequest(request).step(after, 0));
       action.accept(found.matches());
       after = found.next();

@@ -31,6 +31,8 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
   static final int MAX_ITEMS = Listing.SORTED_ENTRIES;
 
   private record Item(BucketName bucket, String path, boolean folder) {
+    /// Parses the `items` field. A file is `BUCKET/PATH` and a folder is `BUCKET/PATH/`. The path
+    /// is percent-encoded, including its slashes, so only a folder splits into three parts.
     static Stream<Item> in(Form form) {
       List<String> texts =
           form.all("items").stream()
@@ -64,6 +66,7 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
       if (!item.bucket().equals(folder.bucket())) {
         throw invalid("Select files from one bucket. You can choose the bucket under Location");
       }
+      // Keep the item unless a folder above it is selected too. `skip(1)` skips the item itself.
       if (new KeyScope(item.bucket(), item.path())
           .withAncestors().stream()
               .skip(1)

@@ -44,6 +44,8 @@ public final class ShareDialog {
     Optional<Long> lifetimeMillis = form.number("days").map(TimeUnit.DAYS::toMillis);
     Optional<Long> limit = form.number("limit");
     Optional<String> password = form.optional("password");
+    // Several items get one link to all of them (a bundle). Its last argument, `keepFolders`, makes
+    // it tell apart items with the same name by their folders instead of by numbers.
     request.dialog(
         "files/shared",
         items.size() == 1

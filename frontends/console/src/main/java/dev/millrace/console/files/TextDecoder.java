@@ -36,8 +36,9 @@ final class TextDecoder {
         return wide;
       }
     }
-    // Tolerate a few invalid UTF-8 characters, which may be damaged or truncated. Windows-1252 text
-    // almost never forms valid multibyte sequences.
+    // Choose UTF-8 if at least half of the non-ASCII characters are valid in it. That tolerates a
+    // few damaged or truncated characters, and still recognizes Windows-1252 text, which almost
+    // never forms valid multibyte sequences.
     String text = new String(bytes, UTF_8);
     long invalid = text.chars().filter(c -> c == REPLACEMENT_CHARACTER).count();
     return 2 * invalid <= text.chars().filter(c -> c >= 0x80).count()

@@ -36,8 +36,15 @@ public final class TrashPages {
             selection, request.call(TrashOperations.PLAN_PURGE, FileChanges.paths(selection))));
   }
 
-  /// Permanently deletes the selected files. A request stops at the first folder that needs another
-  /// batch.
+  /// Permanently deletes the selected files. The store purges a large folder in batches, so this
+  /// stops at the first folder that needs another batch, and the browser resubmits the form with
+  /// these fields:
+  ///
+  /// - `index`: the position of that folder among the selected paths
+  /// - `after`: where to continue within the folder
+  /// - `locked`: how many files have been kept so far because they are locked
+  /// - `planned`: the time of the last deletion that the confirmation dialog covered. Files that
+  ///   were deleted later stay in the trash
   private static void purge(ConsoleRequest request) {
     Selection selection = Selection.of(request);
     Form form = request.form();

@@ -53,6 +53,8 @@ final class TrashRestore {
     this.undoneMillis = form.number("from");
   }
 
+  /// Restores one batch, and responds with either the form for the next batch or the final report.
+  /// The first request, which has no `done` field yet, may instead ask for confirmation.
   void run() {
     Predicate<Listed> shouldRestore = markersToRemove();
     if (form.number("done").isEmpty() && respondIfUnconfirmed(shouldRestore)) {
@@ -65,12 +67,14 @@ final class TrashRestore {
     long restoredAsCopies =
         addToTotal(
             "beside", restored.stream().filter(it -> it.source().isPresent()).map(Arrival::key));
+    // Files that stay in the trash because they belong to another deletion than the one to undo.
     long deletedEarlier =
         addToTotal(
             "left",
             batch.entries().stream()
                 .filter(it -> it.deleteMarker() && !shouldRestore.test(it))
                 .map(Listed::key));
+    // Files in a selected folder that stay in the trash because a newer file has taken their name.
     long blockedByNewerFile =
         addToTotal(
             "covered",
@@ -116,8 +120,9 @@ final class TrashRestore {
     return preview.respondIfUnconfirmed("Restore", bucket, arrivals, fields, undoneMillis);
   }
 
-  /// Keeps the deleted files and the individually selected ones, unless they changed after the
-  /// preview.
+  /// Narrows a batch to the keys that may have something to restore: those that are currently
+  /// deleted and, except for Undo, those that were selected individually, where a newer file may
+  /// hide a deleted one. Keys that changed after the preview are dropped and passed to `onChanged`.
   private Batch candidates(Batch batch, Consumer<ObjectKey> onChanged) {
     return preview.withoutChanged(
         bucket,
@@ -149,6 +154,7 @@ final class TrashRestore {
   /// Restores one file. Returns false if no file came back, because the versions under its delete
   /// marker have expired.
   private boolean restore(Listed newest, Arrival arrival) {
+    // Either copy the deleted version to its numbered name, or remove the delete marker.
     arrival
         .source()
         .ifPresentOrElse(
@@ -156,6 +162,8 @@ final class TrashRestore {
     return Listing.newest(files, bucket, arrival.key().value(), false).isPresent();
   }
 
+  /// Adds the files among `keys` to a running total, which the form field `field` carries from one
+  /// request to the next. Returns the new total.
   private long addToTotal(String field, Stream<ObjectKey> keys) {
     long total = form.number(field).orElse(0L) + FileChanges.countFiles(keys);
     nextRequestFields.put(field, Long.toString(total));

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 public record TrashRows(Map<String, String> byPath) {
   public static TrashRows of(ConsoleRequest request, FolderPages.View view) {
     Map<String, Listed> markers = new HashMap<>();
+    // In the trash, each listed file is a delete marker. A folder has no marker of its own to show,
+    // so it gets the newest one on the first page of its contents.
     if (view.deleted()) {
       view.listing().files().forEach(it -> markers.put(it.key().value(), it));
       for (Folder folder : view.listing().folders()) {

@@ -26,6 +26,9 @@ final class BasePath {
   // Matches an opening tag. A regular expression is enough, because templates escape `<` in users'
   // text, and also quotes within an attribute.
   private static final Pattern TAG = Pattern.compile("<[a-z](?:[^>\"']++|\"[^\"]*+\"|'[^']*+')*+>");
+
+  // Matches an attribute. Group 1 is its name. Group 2 is the leading slash of its value, and is
+  // present only for an absolute path such as `/files`, not for `//host/files`.
   private static final Pattern ATTRIBUTE = Pattern.compile("([\\w-]++)=\"(/(?!/))?[^\"]*+\"");
 
   private BasePath() {}

@@ -73,7 +73,7 @@ public final class ConsoleRequest {
   }
 
   /// Authenticates the caller from the session cookie. Fails with UNAUTHENTICATED if the session
-  /// has ended.
+  /// has ended, and with ACCESS_DENIED if the token is restricted by a limit or a policy.
   public void authenticate() {
     String token =
         exchange
@@ -281,6 +281,9 @@ public final class ConsoleRequest {
     return Problem.of(failure, caller, folder.filter(it -> !it.bucket().system()));
   }
 
+  /// Responds with an error. A request without htmx, or a signed-in user's navigation to another
+  /// page, gets a whole error page. Any other request, such as a form submission, gets only the
+  /// message, which `console.js` shows on the current page.
   void fail(MillraceException failure) {
     Problem problem = problem(failure);
     headers.clear();

@@ -40,6 +40,7 @@ public record FailureText(String title, String advice, String location, String t
     String location = error.info().map(FailureText::location).orElse("");
     Optional<Wording> consoleWording = error.info().flatMap(info -> wording(info, query));
     if (consoleWording.isPresent()) {
+      // A hint that came with the error takes precedence over the console's general advice.
       String advice =
           error
               .info()
@@ -109,6 +110,8 @@ public record FailureText(String title, String advice, String location, String t
     };
   }
 
+  /// Returns specific advice for two exit codes. A shell exits with 126 if it finds a program but
+  /// can't execute it. Tools such as `grep` exit with 1, without a message, if nothing matches.
   private static Optional<String> exitAdvice(long code, ErrorInfo info) {
     if (code == 126) {
       return Optional.of("The program can’t be executed on this machine.");

@@ -58,7 +58,8 @@ public final class Form {
     }
   }
 
-  /// Runs the action of a form, and rewords the user errors that belong to no field as sentences.
+  /// Runs a form's action. If it throws a user error that isn't tied to a field, the message is
+  /// rewritten from the command line's `what: why: what to do` format into sentences.
   public static void withSentenceErrors(Runnable action) {
     try {
       action.run();

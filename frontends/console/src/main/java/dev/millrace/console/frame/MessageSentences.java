@@ -30,11 +30,15 @@ public final class MessageSentences {
   ///
   /// The message is cut at the last clause boundary before a suggested command, or before an option
   /// in its final `: ` part. An option is kept if it is the subject of the failure, part of a file
-  /// name, or quoted.
+  /// name, or quoted. For example, `job: too many processes: start fewer, or allow more with
+  /// --processes` becomes `job: too many processes: start fewer`.
   public static String withoutTerminal(String message) {
     int adviceStart = message.lastIndexOf(": ");
     Matcher command = COMMAND.matcher(message);
     Matcher option = OPTION_OR_COMMAND.matcher(message);
+    // Find where the terminal syntax starts, or use 0 if there is none, which leaves the message
+    // unchanged. An option counts only in a message with three or more parts, because only then is
+    // the last part advice.
     int end =
         command.find()
             ? command.start()
@@ -57,6 +61,8 @@ public final class MessageSentences {
   static String sentences(String message, boolean atField) {
     String labelled = OptionLabels.ofJob(message);
     List<String> parts = new ArrayList<>(parts(withoutTerminal(labelled)));
+    // The last three parts of the original are what, why and what to do, so any earlier ones are
+    // extra. Removing the advice may have shortened `parts`, so never drop it to fewer than two.
     int leadingPartsToDrop =
         Math.clamp(parts(labelled).size() - 3L, 0, Math.max(0, parts.size() - 2));
     parts.subList(0, leadingPartsToDrop).clear();
@@ -69,6 +75,7 @@ public final class MessageSentences {
     return parts.stream().map(MessageSentences::capitalized).collect(Collectors.joining(". "));
   }
 
+  /// Splits a message at each `: ` that isn't inside a quotation.
   private static List<String> parts(String message) {
     List<String> parts = new ArrayList<>();
     int start = 0;

@@ -84,6 +84,8 @@ public final class OptionLabels {
     return ofJob(replace(message, ANSWERS));
   }
 
+  /// Returns the replacement for a match of `OPTION`. For example, `add --each` becomes `choose
+  /// “One result for each file”`, and `add --header 1` becomes `enter 1 under “Header lines”`.
   private static String label(MatchResult option) {
     String label = "“" + LABELS.get(option.group(2)) + "”";
     boolean startsWithAdd = option.group(1) != null;

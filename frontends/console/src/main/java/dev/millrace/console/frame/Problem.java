@@ -93,6 +93,9 @@ public record Problem(
 
   /// Returns the message as sentences. If its advice needs a terminal, that advice is replaced with
   /// some that suits the console.
+  ///
+  /// Messages have the form `what: why: what to do`. If three parts remain after the terminal
+  /// advice has been removed, the message still says what to do, and needs no general advice.
   private static String text(ErrorCode code, String message) {
     String plain = MessageSentences.withoutTerminal(message);
     String[] parts = plain.split(": ", -1);

@@ -51,10 +51,12 @@ public final class VisibleText {
   private static final String STRAY_SPACE =
       "[ \\u3000](?:(?<![^/ \\u3000].)|(?![^/ \\u3000])|(?=(?:\\.\\w{1,5}){1,2}$))";
 
+  /// A control, formatting, separator or filler character. The ordinary space and the ideographic
+  /// space (U+3000) are excluded, because `STRAY_SPACE` covers them.
   private static final String INVISIBLE =
       "(?![ \\u3000])[\\p{Cc}\\p{Cf}\\p{Z}\\u034F\\u115F\\u1160\\u17B4\\u17B5\\u180B-\\u180F\\u2800\\u3164\\uFE00-\\uFE0F\\uFFA0\\uDB40\\uDC00-\\uDB43\\uDFFF]";
 
-  /// Matches an ordinary sequence (group 1), a stray space (group 2) or an invisible character.
+  /// Matches a legitimate sequence (group 1), a stray space (group 2) or an invisible character.
   /// Every page passes this pattern to `page.js` for the names of uploads, so its syntax must be
   /// valid in both Java and JavaScript.
   public static final String PATTERN =

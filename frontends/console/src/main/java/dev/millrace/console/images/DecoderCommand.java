@@ -47,7 +47,8 @@ final class DecoderCommand {
           FileUtil.class,
           Validate.class);
 
-  /// The limits for the whole life of the process, which converts many images. [DecoderProcess]
+  /// The limits for the whole life of the process, which converts many images: 1 GiB of memory, 64
+  /// processes and threads, 2 cores, 16 MiB of temporary space, and one day. [DecoderProcess]
   /// enforces a much shorter time limit for each image.
   private static final SandboxLimits LIMITS =
       new SandboxLimits(ByteUnits.GIB, 64, 2, 16 * ByteUnits.MIB, Duration.ofDays(1).toMillis());

@@ -96,6 +96,10 @@ final class DecoderMain {
     out.flush();
   }
 
+  /// Decodes the selected page, stretches its contrast if necessary, scales and rotates it, and
+  /// sends it as a JPEG.
+  ///
+  /// @param tiff the file's pages, or empty if it isn't a TIFF
   private static void convert(
       PipedFile file, Optional<TiffPages> tiff, int sidePixels, DataOutputStream out)
       throws IOException {
@@ -110,6 +114,8 @@ final class DecoderMain {
         out.writeByte(TOO_LARGE);
         return;
       }
+      // Decode only every `step`th row and column of a large image, but leave enough pixels for
+      // `Pixels.scaleToFit` to average.
       int step =
           Math.max(1, Math.max(width, height) / Math.max(sidePixels, Pixels.MIN_DECODED_SIDE));
       ImageReadParam readParam = reader.getDefaultReadParam();
@@ -120,6 +126,8 @@ final class DecoderMain {
       Optional<Picture.Contrast> contrast = Optional.empty();
       boolean stretch = Samples.needStretching(image, encoding);
       ColorModel model = image.getColorModel();
+      // A TIFF can have more channels than the JPEG shows, so count the others for the caption.
+      // Stretching ignores a TIFF's alpha channel, which then counts as hidden.
       int shownChannels = model.getNumColorComponents() + (model.hasAlpha() && !stretch ? 1 : 0);
       int hiddenChannels =
           tiff.isPresent()
@@ -159,6 +167,7 @@ final class DecoderMain {
     if (format == Samples.FLOAT ? !List.of(16, 32, 64).contains(bits) : bits > Integer.SIZE) {
       throw new IOException("samples of " + bits + " bits");
     }
+    // `Samples` inverts the images that it stretches, so tell the reader that black is zero (1).
     if (whiteIsZero && (bits > Byte.SIZE || format == Samples.SIGNED)) {
       tiff.override(TIFF.TAG_PHOTOMETRIC_INTERPRETATION, 1);
     }
@@ -213,6 +222,7 @@ final class DecoderMain {
         return pngTags(in);
       }
       List<JPEGSegment> exif = JPEGSegmentUtil.readSegments(file.open(), JPEG.APP1, "Exif");
+      // After one padding byte, the Exif segment has the same layout as a TIFF file.
       byte[] padded = exif.getFirst().data().readAllBytes();
       return Optional.of(
           new TIFFReader().read(new ByteArrayImageInputStream(padded, 1, padded.length - 1)));

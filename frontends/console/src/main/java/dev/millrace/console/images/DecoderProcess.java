@@ -41,6 +41,9 @@ final class DecoderProcess {
   /// @param laterPages how many of the following pages to count
   record Request(int sidePixels, int page, int laterPages, long fileBytes) {}
 
+  /// The decoder's final response to a request.
+  ///
+  /// @param kind [DecoderMain#PICTURE], or one of that class's error bytes
   private record Reply(byte kind, Optional<Picture> picture) {}
 
   /// A process with a kill timer. The process is killed when the timer expires, unless `claim` is
@@ -85,6 +88,8 @@ final class DecoderProcess {
   Picture convert(Request request, BiConsumer<ByteRange, OutputStream> rangeReader) {
     acquire();
     try {
+      // The process always has a kill timer: the time limit while it converts, and `IDLE_TIMEOUT`
+      // between conversions. Each `claim` cancels one timer before the next one is set.
       RunningProgram process = idle != null && idle.claim() ? idle.process() : start();
       UnclaimedProcess busy = UnclaimedProcess.of(process, timeLimit.get());
       Reply reply = exchange(busy, request, rangeReader);
@@ -122,6 +127,7 @@ final class DecoderProcess {
       return new Reply(
           kind, kind == DecoderMain.PICTURE ? Optional.of(Picture.readFrom(in)) : Optional.empty());
     } catch (IOException | RuntimeException e) {
+      // This kills the process, and returns false if the timer has already done so.
       boolean inTime = busy.claimed().complete(false);
       throw inTime && e instanceof RuntimeException storeFailure ? storeFailure : tooLarge();
     }

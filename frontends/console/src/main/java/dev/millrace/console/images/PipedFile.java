@@ -21,7 +21,10 @@ final class PipedFile {
   private final long sizeBytes;
   private final LruMap<Long, byte[]> blocks = new LruMap<>(4 * MAX_READ_AHEAD_BLOCKS);
   private final NavigableMap<Long, Byte> patches = new TreeMap<>();
+
+  /// The index of the block after the last one that was fetched.
   private long nextBlock;
+
   private int readAheadBlocks = 16;
 
   PipedFile(DataInputStream in, DataOutputStream out, long sizeBytes) {
@@ -47,6 +50,7 @@ final class PipedFile {
     if (cached.isPresent()) {
       return cached.get();
     }
+    // Double the read-ahead while the file is read sequentially. After a seek, fetch one block.
     readAheadBlocks = index == nextBlock ? Math.min(2 * readAheadBlocks, MAX_READ_AHEAD_BLOCKS) : 1;
     long offset = index * BLOCK_BYTES;
     int length = (int) Math.min((long) readAheadBlocks * BLOCK_BYTES, sizeBytes - offset);

@@ -34,6 +34,8 @@ final class Pixels {
     if (orientation < 2 || orientation > 8) {
       return image;
     }
+    // Orientations 5 to 8 swap rows and columns. The result is then mirrored left to right for 2,
+    // 3, 6 and 7, and top to bottom for 3, 4, 7 and 8.
     boolean transposed = orientation >= 5;
     int width = transposed ? image.getHeight() : image.getWidth();
     int height = transposed ? image.getWidth() : image.getHeight();

@@ -37,6 +37,8 @@ final class Samples {
   private final Encoding encoding;
   private final Raster raster;
   private final ColorModel model;
+
+  /// The number of channels that are shown: 1 for grey, or 3 for red, green and blue.
   private final int bands;
 
   Samples(BufferedImage image, Encoding encoding) {
@@ -55,6 +57,7 @@ final class Samples {
   /// Chooses the values to show as black and white. Outliers aren't clipped if that would leave
   /// only one value, as in a mask with a few spots.
   Contrast contrast() {
+    // Measure at most `MEASURED_PIXELS` evenly spaced pixels. `| 1` makes the step odd.
     int step = Math.ceilDiv(raster.getWidth() * raster.getHeight(), MEASURED_PIXELS) | 1;
     double[] values = values(step).sorted().toArray();
     int clipped = values.length / VALUES_PER_CLIPPED_VALUE;
@@ -63,6 +66,8 @@ final class Samples {
     if (range.getMin() >= range.getMax()) {
       range = values(1).summaryStatistics();
     }
+    // If all pixels have the same value, use the range from 0 to that value, or from 0 to 1 if the
+    // value isn't positive.
     boolean flat = range.getMin() >= range.getMax();
     double low = flat ? 0 : range.getMin();
     double high = range.getMax() > low ? range.getMax() : 1;
@@ -77,6 +82,8 @@ final class Samples {
     int[] row = new int[raster.getWidth()];
     for (int y = 0; y < raster.getHeight(); y++) {
       for (int x = 0; x < row.length; x++) {
+        // Build an ARGB pixel: start with the upper 8 bits of the 16-bit alpha, and shift in red,
+        // green and blue. A grey image uses its only band for all three.
         row[x] = alpha ? raster.getSample(x, y, model.getNumColorComponents()) >> Byte.SIZE : 255;
         for (int band = 0; band < 3; band++) {
           long value = Math.round((value(x, y, band % bands) - contrast.black()) * scale);
@@ -88,6 +95,8 @@ final class Samples {
     return result;
   }
 
+  /// Returns the number that a sample represents. Except for 64-bit samples, the raster holds the
+  /// file's raw bits, so a signed value must be sign-extended and a float must be decoded.
   private double value(int x, int y, int band) {
     if (encoding.bits() == Double.SIZE) {
       return raster.getSampleDouble(x, y, band);
@@ -101,6 +110,7 @@ final class Samples {
     };
   }
 
+  /// Returns the finite values in all bands of every `step`th pixel, counting row by row.
   private DoubleStream values(int step) {
     int width = raster.getWidth();
     return IntStream.range(0, width * raster.getHeight() / step * bands)

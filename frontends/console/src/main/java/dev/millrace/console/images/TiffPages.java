@@ -21,6 +21,7 @@ final class TiffPages {
   private final int linkBytes;
 
   /// The offsets of the links: the one in the header, and then the one that ends each directory.
+  /// Link `n` therefore points to page `n`. A link whose value is 0 ends the list.
   private final List<Long> links = new ArrayList<>();
 
   private boolean complete;
@@ -34,6 +35,8 @@ final class TiffPages {
   /// Finds up to `limit` pages. Returns empty for a file in another format.
   static Optional<TiffPages> of(PipedFile file, int limit) throws IOException {
     ImageInputStream in = file.open();
+    // The header starts with "II" (0x4949) for little-endian or "MM" (0x4d4d) for big-endian,
+    // followed by the version: 42 for TIFF, or 43 for BigTIFF.
     int order = in.readShort();
     in.setByteOrder(order == 0x4949 ? ByteOrder.LITTLE_ENDIAN : ByteOrder.BIG_ENDIAN);
     int version = in.readShort();
@@ -51,6 +54,7 @@ final class TiffPages {
     boolean big = linkBytes == Long.BYTES;
     long last = in.length() - linkBytes;
     Set<Long> seen = new HashSet<>();
+    // The header's link is at offset 4 in TIFF and 8 in BigTIFF, which equals the size of a link.
     for (long link = linkBytes; link > 0 && link <= last; ) {
       links.add(link);
       in.seek(link);
@@ -60,6 +64,8 @@ final class TiffPages {
         return;
       }
       in.seek(directory);
+      // A directory is an entry count (2 bytes, or 8 in BigTIFF), its entries (12 bytes each, or
+      // 20), and then the link.
       link = directory + (big ? 8 + 20 * in.readLong() : 2 + 12L * in.readUnsignedShort());
     }
   }
@@ -79,6 +85,7 @@ final class TiffPages {
     ImageInputStream in = file.open();
     in.seek(links.get(page));
     in.readFully(link);
+    // Point the header at the page, and zero the page's own link to end the list there.
     file.patch(links.getFirst(), link);
     file.patch(links.get(page + 1), new byte[linkBytes]);
   }
@@ -87,11 +94,14 @@ final class TiffPages {
   /// tag.
   void override(int tag, int value) throws IOException {
     boolean big = linkBytes == Long.BYTES;
+    // Build the replacement entry: tag, type, number of values, and value. The last two fields are
+    // each as wide as a link.
     ByteBuffer entry = ByteBuffer.allocate(4 + 2 * linkBytes).order(order);
     entry.putShort((short) tag).putShort(TIFF.TYPE_SHORT);
     (big ? entry.putLong(1) : entry.putInt(1)).putShort((short) value);
     ImageInputStream in = file.open();
     in.setByteOrder(order);
+    // Follow the header's link to the selected page, and scan its entries for the tag.
     in.seek(links.getFirst());
     in.seek(big ? in.readLong() : in.readUnsignedInt());
     for (long left = big ? in.readLong() : in.readUnsignedShort(); left > 0; left--) {

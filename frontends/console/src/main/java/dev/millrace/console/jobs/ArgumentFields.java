@@ -54,6 +54,7 @@ public final class ArgumentFields {
           given.add(knownOptions.withValue(given.removeLast(), rest.remove()));
         }
         given.forEach(it -> arguments.add(parsed(it)));
+        // After `grep -e PATTERN`, a positional word is no longer the pattern, so it gets no field.
         if (given.stream().anyMatch(knownOptions::givesPattern)) {
           expectedPositionals.clear();
         }
@@ -142,6 +143,7 @@ public final class ArgumentFields {
     String name = name(option);
     List<String> values = values(option);
     if (option.value() instanceof Option.Value.Flag) {
+      // A flag has one empty value for each time it was given. Keep them if it stays checked.
       return !form.checked(name) ? List.of() : values.isEmpty() ? List.of("") : values;
     }
     return option.use() == Option.Use.REPEATED
@@ -159,7 +161,7 @@ public final class ArgumentFields {
   }
 
   /// Builds the command line. Options come first, and positional arguments follow in the order of
-  /// their declaration.
+  /// their declaration, with the undeclared ones last.
   private List<String> words(List<Argument> all) {
     List<String> words = new ArrayList<>();
     all.stream().filter(it -> !it.positional()).forEach(it -> words.addAll(it.words()));
@@ -185,6 +187,8 @@ public final class ArgumentFields {
         .toList();
   }
 
+  /// Converts an option from the original command line. If the instruction accepts it without
+  /// declaring it, it has no field, and keeps the name under which it was typed.
   private Argument parsed(KnownOptions.GivenOption given) {
     if (instruction.options().contains(given.option())) {
       return declared(given.option(), given.value().orElse(""));
@@ -202,6 +206,7 @@ public final class ArgumentFields {
     if (option.use() == Option.Use.WORD) {
       return new Argument(Optional.of(option), value, List.of(value), true);
     }
+    // `typed()` lists the option's spellings, shortest first, so this picks `--lines` over `-l`.
     String typed = option.typed().getLast();
     // For SQL, write `--option=value` as one word, because `Query.of` recognizes only that form.
     List<String> words =

@@ -22,6 +22,8 @@ final class CommandFields {
 
   static void fillIn(Executable command, FieldValues fields) {
     ProgramSettings settings = command.settings();
+    // At most one of a cut's `recordStart`, `recordEnd` and `recordLines` is set, so the three
+    // share the field `record`. The field `split` says which of them it holds.
     Cut cut = command.cut();
     fields
         .putText("command", command.command())
@@ -153,6 +155,7 @@ final class CommandFields {
     }
     String split = form.optional("split").orElse("auto");
     String record = form.text("record");
+    // The field `record` must be filled in for a “By record” choice, and empty for any other.
     if (split.startsWith("record-") == record.isEmpty()) {
       throw Form.invalid(
           "record",

@@ -89,6 +89,7 @@ public final class FieldValues {
     return readLines(form, name, originals, Function.identity(), Function.identity());
   }
 
+  /// Returns an entry as one line of a text area, with any line breaks in it escaped.
   private static String line(String entry) {
     return normalizeLikeBrowser(
         entry.contains("\n") || entry.contains("\r")

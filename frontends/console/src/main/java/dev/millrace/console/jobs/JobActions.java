@@ -78,6 +78,8 @@ public final class JobActions {
       return;
     }
     JobSpec spec = earlierJob.job().spec();
+    // A result in the `RESULTS` bucket had no name chosen by the user, so the new job asks for no
+    // output location either.
     Optional<JobSpec> specIfOutputNamed =
         Optional.of(spec).filter(it -> !it.outputBucket().equals(BucketName.RESULTS));
     String page =

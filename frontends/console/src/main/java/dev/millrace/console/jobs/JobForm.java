@@ -32,6 +32,8 @@ public final class JobForm {
   /// @param earlier the job that the form is filled in from
   /// @param sameInputs describes that job's inputs, if the form offers to use them again
   /// @param name the name of the result, or empty for the default
+  /// @param action the URL to which the form is posted
+  /// @param optionsUrl the URL that returns the fields of the program that the user selects
   public record View(
       ProgramForm program,
       Optional<JobSpec> earlier,
@@ -117,6 +119,9 @@ public final class JobForm {
         Url.of("/jobs/new/options", "job", earlier.job().id()));
   }
 
+  /// Looks up the job in the query parameter `job`, if there is one.
+  ///
+  /// @param inputs the maximum number of the job's inputs to list
   private static Optional<Explanation> earlier(ConsoleRequest request, int inputs) {
     return request
         .query()
@@ -135,6 +140,8 @@ public final class JobForm {
     boolean keepInputs = form.checked("same-inputs");
     Optional<Explanation> earlier = earlier(request, keepInputs ? Integer.MAX_VALUE : 0);
     ProgramForm fields = program(request, form.required("program"), earlier);
+    // The earlier job may have run once for each row of a parameter table. That setting doesn't
+    // apply to newly picked files.
     JobSettings settings = keepInputs ? fields.read() : fields.read().withoutRows();
     Program program = settings.program();
     JobInputs inputs =
@@ -150,6 +157,7 @@ public final class JobForm {
             ? JobOutput.confirm(
                 request, ResultPreview.Destination.of(output.get(), inputs.selection(), program))
             : Optional.of(Overwrite.ALWAYS);
+    // Empty means that a confirmation dialog was sent, which will submit this form again.
     if (confirmed.isEmpty()) {
       return;
     }
@@ -170,6 +178,7 @@ public final class JobForm {
                       reuse(form, program),
                       inputs.folders()));
     } catch (MillraceException e) {
+      // If an input is missing, find out which one, and report it at the input field.
       if (e.code() == ErrorCode.NO_SUCH_KEY || e.code() == ErrorCode.NO_SUCH_VERSION) {
         inputs.requireFiles(request, keepInputs ? "same-inputs" : "input-picker");
       }

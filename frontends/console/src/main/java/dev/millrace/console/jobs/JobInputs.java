@@ -99,6 +99,9 @@ record JobInputs(
     return new JobInputs(selection, files, labels, List.of());
   }
 
+  /// Returns an input that the server expands into the folder's files, labelled `mr://BUCKET/KEY`.
+  ///
+  /// @param position how many of the individually listed files come before the folder's files
   private static PrefixInput folder(int position, Location folder) {
     return new PrefixInput(
         position, folder.bucket(), folder.path(), Location.SCHEME + folder.bucket() + "/");
@@ -148,6 +151,8 @@ record JobInputs(
     }
     Explanation.Input first = job.inputs().getFirst();
     String path = Location.of(first.ref()).toString();
+    // Fall back to the inputs' common folder unless removing the label gives that folder or one
+    // above it.
     return job.inputFolder()
         .map(common ->
             path.endsWith("/" + first.label())

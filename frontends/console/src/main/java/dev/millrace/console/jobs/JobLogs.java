@@ -126,6 +126,8 @@ public final class JobLogs {
             .limit(PAGE_LOGS)
             .toList();
     boolean isFirstPage = after.isEmpty() && from == 0;
+    // Only the first page shows running tasks. Leave out those that have logged nothing, and those
+    // that have finished meanwhile and are already among the stored logs.
     List<Log> live =
         running.stream()
             .filter(it -> isFirstPage && it.log().end() > 0)

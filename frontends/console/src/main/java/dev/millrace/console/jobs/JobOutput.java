@@ -104,7 +104,8 @@ public final class JobOutput {
         .filter(it -> !it.bucket().system());
   }
 
-  /// The name of a job's result as the form shows it.
+  /// The name of a job's result as the form shows it. Passing it through [FieldValues] applies the
+  /// same changes as a browser's text field, such as dropping line breaks.
   static String nameOf(JobSpec job) {
     return new FieldValues().put("name", Folder.nameOf(job.outputKey())).value("name");
   }
@@ -113,6 +114,7 @@ public final class JobOutput {
   /// the full path in the `output` field. The path ends with a slash if the result is a folder.
   /// Returns empty if the result isn't to be saved to Files.
   ///
+  /// @param makesFiles whether the result is a folder of files
   /// @param earlier the job that the form was filled in from
   static Optional<Location> of(
       ConsoleRequest request,
@@ -121,6 +123,8 @@ public final class JobOutput {
       boolean makesFiles,
       Optional<JobSpec> earlier) {
     Form form = request.form();
+    // Use the picked folder (`target`) if the user checked `save`. A job with one result for each
+    // file must be saved, so it needs only the folder. `checked` tests whether a field was sent.
     Optional<Location> output =
         form.checked("save") || (program.settings().each() && form.checked("target"))
             ? Optional.of(picked(request, program, inputs, makesFiles, earlier))

@@ -96,6 +96,7 @@ public final class JobPages {
             progress,
             JobFindings.of(request.millrace(), progress.job())
                 .map(AttentionOperations.Finding::state));
+    // Both branches give the first page of the job's task attempts, but `live` caches it.
     JobHistory history = summary.ended() ? jobs.pieces(id, 0) : live.history(request, id);
     // The tasks of a cancelled job store their logs only once they have stopped.
     boolean logsStillOnWorkers = !summary.ended() || progress.job().state() == JobState.CANCELLED;

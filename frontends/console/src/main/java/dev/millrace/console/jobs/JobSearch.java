@@ -71,6 +71,8 @@ public record JobSearch(
             .filter(it -> hasState(request, it, state) && matchesText(request, it, text))
             .limit(JobList.MAX_JOBS)
             .toList();
+    // The next page continues after the last match if this page is full, or else after the last
+    // job that was searched, unless there are no older jobs.
     Optional<JobProgress> last =
         found.size() == JobList.MAX_JOBS
             ? Optional.of(found.getLast())
@@ -87,6 +89,7 @@ public record JobSearch(
   /// Whether a job matches the state filter. This uses the state that the list displays: an
   /// analysis that couldn't read its file counts as failed, although its job succeeded.
   private static boolean hasState(ConsoleRequest request, JobProgress job, String state) {
+    // The store has already applied the filter `active`, so only `cancelled` needs a test here.
     if (!state.equals("done") && !state.equals("failed")) {
       return !state.equals("cancelled") || job.job().state() == JobState.CANCELLED;
     }

@@ -107,10 +107,12 @@ public final class PieceChart {
             .toList();
     List<Long> laneEnds = new ArrayList<>();
     List<Integer> lanes = attempts.stream().map(it -> takeLane(laneEnds, it)).toList();
+    // The height of a lane. Many lanes are squeezed to fit `ROW_PIXELS`, down to 3 pixels each.
     int pixels = Math.clamp(ROW_PIXELS / Math.max(1, laneEnds.size()), 3, LANE_PIXELS);
     List<Bar> bars = new ArrayList<>();
     for (int i = 0; i < attempts.size(); i++) {
       TaskAttempt attempt = attempts.get(i);
+      // A bar is at least 1/200 of the chart's width, so that a short attempt stays visible.
       bars.add(
           new Bar(
               attempt,
@@ -123,7 +125,10 @@ public final class PieceChart {
         work, bars, 2 * MARGIN_PIXELS + Math.max(2 * LANE_PIXELS, laneEnds.size() * pixels));
   }
 
-  /// Assigns an attempt to the first lane that is free when the attempt starts.
+  /// Assigns an attempt to the first lane that is free when the attempt starts, and returns the
+  /// lane's index.
+  ///
+  /// @param laneEnds the time at which each lane becomes free, which this method updates
   private static int takeLane(List<Long> laneEnds, TaskAttempt attempt) {
     long endMillis =
         attempt.outcome() == TaskAttempt.Outcome.RUNNING

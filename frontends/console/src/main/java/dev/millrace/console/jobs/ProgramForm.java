@@ -56,6 +56,7 @@ public final class ProgramForm {
     arguments.ifPresent(it -> it.fillIn(fields));
     if (program instanceof Program.Executable command) {
       CommandFields.fillIn(command, fields);
+      // The default settings contain a placeholder command, which the user shouldn't see.
       fields.putText("command", sameProgram ? command.command() : "");
     }
     JobOptions options = original.options();
@@ -142,6 +143,8 @@ public final class ProgramForm {
   JobSettings read() {
     Form form = request.form();
     boolean oneResultPerFile = forRule || form.optional("each").isPresent();
+    // A job's settings must first be converted to one result per file, if the user chose that. A
+    // rule's settings are already in that mode.
     Program before = (oneResultPerFile && !forRule ? original.forEachFile() : original).program();
     Program program =
         switch (before) {
@@ -159,6 +162,7 @@ public final class ProgramForm {
             ? fields.read(
                 form, "output-extension", common, it -> common.withOutputExtension(it.strip()))
             : common.withEach(false).withOutputExtension("");
+    // Check that the additional files (`--with`) exist. For a rule, check only newly added ones.
     settings.with().stream()
         .filter(it -> !forRule || !before.settings().with().contains(it))
         .forEach(this::requireFiles);
@@ -183,6 +187,8 @@ public final class ProgramForm {
 
   private JobOptions options(Form form) {
     JobOptions before = original.options();
+    // The form has only a checkbox for volunteer PCs. If the original job used them, keep its level
+    // of verification. Otherwise verify a sample of their results.
     VolunteerUse volunteers =
         before.volunteers().wanted() ? before.volunteers() : VolunteerUse.SAMPLE;
     return new JobOptions(

@@ -95,6 +95,8 @@ public final class RuleForm {
             .filter(it -> job.isEmpty() || !it.program().isAnalysis());
     this.options = editedRule.flatMap(RuleDefinition::options).orElse(RuleOptions.USUAL);
     this.templates = new Templates(request.millrace()).list();
+    // The suggested rule name is this path with hyphens for punctuation, cut to 64 characters:
+    // `lab/scans/` gives `lab-scans`.
     String path = folder.map(Folder::path).orElse("");
     // The suggested output folder is a sibling of the input folder, such as `scans-results/` for
     // `scans/`. A bucket's root has no sibling, so it gets no suggestion.
@@ -310,6 +312,8 @@ public final class RuleForm {
         .respondIfUnconfirmed(button);
   }
 
+  /// Returns the folder that contains all of a rule's inputs. The rule's path may have wildcards:
+  /// for `scans/2026-*/raw/`, the folder is `scans/`.
   private static KeyScope inputFolder(RuleDefinition rule) {
     String prefix = selection(rule.path()).prefix();
     return new KeyScope(rule.bucket(), prefix.substring(0, prefix.lastIndexOf('/') + 1));
@@ -321,9 +325,11 @@ public final class RuleForm {
   }
 
   private RuleDefinition read(Form form) {
+    // The settings are empty if the rule runs an analysis.
     Optional<JobSettings> settings = program(form.required("program")).map(ProgramForm::read);
     Location from = readInput(form);
     Folder to = readOutput(form);
+    // Reject an output folder inside the input folder, unless the input path has a wildcard.
     if (!KeyPattern.isIn(from.path())
         && from.scope().covers(new KeyScope(to.bucket(), to.prefix()))) {
       throw Form.invalid(

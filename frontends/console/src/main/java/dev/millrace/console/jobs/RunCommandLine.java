@@ -39,6 +39,9 @@ public record RunCommandLine(String text, String caveat) {
   /// The name of the main program in a shell command, such as `samtools`. This is a guess for
   /// titles, and doesn't parse the shell's whole syntax.
   static Optional<String> programOf(String command) {
+    // Split the script into simple commands, and take the first word of each, after any `VAR=value`
+    // and without its directory. `cd data && LC_ALL=C /bin/sort` gives `cd` and `sort`. The result
+    // is the first name that isn't in `PREAMBLE`, or else the first name.
     List<String> names =
         Stream.of(NOISE.matcher(command).replaceAll("").split("[\\n;|(){`]|&&", -1))
             .flatMap(part ->
@@ -117,6 +120,8 @@ public record RunCommandLine(String text, String caveat) {
         settings.environmentArchive().stream()
             .map(it -> it.bucket().system() ? KeyPaths.name(it.key().value()) : it.toString())
             .map(it -> "--environment=" + it);
+    // Clear the settings that `words()` must not print. The environment is formatted above,
+    // `inputs` adds `--rows`, and the call group belongs to the Python executor that set it.
     ProgramSettings plain =
         settings
             .withEach(settings.each() && !settings.rows())
@@ -146,6 +151,9 @@ public record RunCommandLine(String text, String caveat) {
     return words;
   }
 
+  /// Returns the arguments for the job's inputs, and adds any warning to `caveats`. It lists the
+  /// files if possible, and otherwise gives their folder or a placeholder. An input in a system
+  /// bucket is an uploaded copy of a local file, and its label is the local name.
   private static List<String> inputs(Explanation job, List<String> caveats) {
     ProgramSettings settings = job.job().spec().program().settings();
     if (settings.rows()) {

@@ -15,7 +15,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// An entry in the form's list of conda environments and container images.
+/// An entry in the job form's list of the software environments in which a command can run: conda
+/// environments, Python venvs and container images. Each is a file directly in a bucket's
+/// `ProgramFiles.ENVIRONMENTS` folder.
+///
+/// @param value what the form submits, which is the file's encoded bucket and key
 public record StoredEnvironment(String value, String label) {
   private static final int MAX_BUCKETS = 20;
   private static final int MAX_ENTRIES = 100;

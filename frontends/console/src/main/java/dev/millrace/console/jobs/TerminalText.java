@@ -40,7 +40,8 @@ public final class TerminalText {
       List.of("black", "red", "green", "yellow", "blue", "magenta", "cyan", "white");
 
   /// A control sequence (ECMA-48), an operating system command or another escape sequence. The log
-  /// of a running task may end in the middle of one.
+  /// of a running task may end in the middle of one. For a control sequence such as `ESC[1;31m`,
+  /// group 1 holds the parameters (`1;31`) and group 2 the command letter (`m`).
   private static final Pattern ESCAPE =
       Pattern.compile(
           "\\e(?:\\[([0-?]*+)[ -/]*+([@-~])?|\\][^\\a\\e\\n]*+(?:\\a|\\e\\\\)?|[ -/]*+[0-~]?)");
@@ -105,6 +106,8 @@ public final class TerminalText {
     }
   }
 
+  /// Executes a control sequence. `A` to `D` move the cursor up, down, right and left. `E` and `F`
+  /// move it to the start of a later or earlier line, and `G` to a column counted from 1.
   private void control(char command, List<Integer> numbers) {
     int count = Math.max(1, numbers.getFirst());
     switch (command) {
@@ -140,6 +143,10 @@ public final class TerminalText {
   }
 
   /// Applies a “select graphic rendition” sequence. Backgrounds are ignored, to keep the contrast.
+  ///
+  /// Code 0 resets the style, and 1 and 22 turn bold on and off. Codes 30 to 37 select a colour, 90
+  /// to 97 its bright variant, and 39 the default. Codes 38 (text), 48 (background) and 58
+  /// (underline) are followed by a colour, as either `5;INDEX` or `2;RED;GREEN;BLUE`.
   private void applyStyleCodes(List<Integer> codes) {
     for (int i = 0; i < codes.size(); i++) {
       int code = codes.get(i);
@@ -165,11 +172,14 @@ public final class TerminalText {
   private static int nearest(List<Integer> colour) {
     int first = colour.getFirst();
     if (colour.size() == 1) {
+      // The palette has 8 basic and 8 bright colours, then a 6 × 6 × 6 cube of red, green and blue
+      // levels (16 to 231), and then greys.
       int cube = first - 16;
       return first < 16
           ? first % COLOURS.size()
           : first > 231 ? -1 : nearest(List.of(cube / 36, cube / 6 % 6, cube % 6));
     }
+    // Set the bit of each component that is more than half as strong as the strongest one.
     int half = Math.max(first, Math.max(colour.get(1), colour.get(2))) / 2;
     return (first > half ? 1 : 0) + (colour.get(1) > half ? 2 : 0) + (colour.get(2) > half ? 4 : 0);
   }

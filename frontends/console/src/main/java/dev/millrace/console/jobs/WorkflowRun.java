@@ -36,7 +36,8 @@ public record WorkflowRun(String name, List<JobSummary> steps, boolean complete)
                 list.counts().total() <= list.jobs().size()));
   }
 
-  /// The rows of a list, in which the first step of each run stands for the whole run.
+  /// Returns the rows of the job list. Of the steps in a workflow run, only the first listed one is
+  /// kept, and its row represents the whole run. Every other job has its own row.
   public static List<JobSummary> rows(JobList list) {
     var seen = new HashSet<String>();
     return list.jobs().stream()

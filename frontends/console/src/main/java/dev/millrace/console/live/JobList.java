@@ -58,6 +58,7 @@ public record JobList(
           counts,
           old.listedNanos);
     }
+    // List the unfinished jobs separately, because an old one may not be among the newest jobs.
     Map<JobId, JobProgress> newest = new LinkedHashMap<>();
     for (JobFilter filter : List.of(JobFilter.UNFINISHED, JobFilter.ALL)) {
       source

@@ -49,6 +49,8 @@ public record StoreState(
   static StoreState read(
       Millrace millrace, boolean administrator, long nowNanos, Optional<StoreState> previous) {
     Health health = millrace.call(HealthOperations.HEALTH, Operation.NONE);
+    // `domains` counts the failure domains (usually machines) that store data, and `target` gives
+    // the number of copies that a bucket's policy asks for with that many.
     List<String> singleCopy =
         millrace.files().buckets().stream()
             .filter(it -> !it.name().system() && it.policy().target(health.domains()) < 2)
@@ -94,6 +96,8 @@ public record StoreState(
     }
     Sample first = samples.getFirst();
     Sample last = samples.getLast();
+    // Add up each machine's growth. A machine counts as 0 if its data has shrunk, or if it is
+    // missing from the first sample.
     long grownBytes =
         last.storedBytes.entrySet().stream()
             .mapToLong(it ->

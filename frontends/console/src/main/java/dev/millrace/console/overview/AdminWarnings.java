@@ -23,6 +23,7 @@ final class AdminWarnings {
         .forEach(it -> all.add(new Problem(state.named(it.what()), it.remedy(), it.reminder())));
     for (Machine machine : state.machines()) {
       String name = state.name(machine.id());
+      // Skip a machine that is completely full, because the ledger already reports it.
       if (!machine.lost()
           && !full(machine)
           && DiskSpace.of(machine).usedPercent() >= NEARLY_FULL_PERCENT) {
@@ -36,6 +37,7 @@ final class AdminWarnings {
     return all;
   }
 
+  /// Whether every disk has only its reserved space left, which ordinary writes may not use.
   private static boolean full(Machine machine) {
     return machine.disks().stream().allMatch(it -> it.freeBytes() <= it.headRoomBytes());
   }
