@@ -112,7 +112,9 @@ public final class PeoplePages {
             form.optional("email"));
     User user = request.call(AccountOperations.ADD_USER, apiRequest);
     String withheldAccessNote = AccessPages.withholdS3Capabilities(request, user);
-    if (!user.hasPassword()) {
+    // The invitation dialog has no place for that warning. After a failure, the administrator sees
+    // the warning instead, and can send the invitation from the account's page.
+    if (!user.hasPassword() && withheldAccessNote.isEmpty()) {
       PersonForms.invite(request, name);
       return;
     }
