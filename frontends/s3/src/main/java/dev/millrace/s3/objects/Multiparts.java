@@ -98,7 +98,7 @@ public final class Multiparts {
     return withUpload(call, work, Optional::empty);
   }
 
-  private static Optional<Bytes> key(S3Call call, MultipartUpload upload) {
+  private static Optional<Bytes> verifiedCustomerKey(S3Call call, MultipartUpload upload) {
     Optional<Bytes> key =
         Encryptions.requireMatchingCustomerKey(
             call, Encryptions.CUSTOMER, upload.details().encryption());
@@ -120,7 +120,7 @@ public final class Multiparts {
                 }
                 call.body().computeChecksum(algorithm);
               }
-              return upload.put(number, NewObjects.body(call), key(call, upload));
+              return upload.put(number, NewObjects.body(call), verifiedCustomerKey(call, upload));
             });
     part.checksum()
         .ifPresent(it -> call.responseHeader(Checksums.algorithm(it).header(), it.value()));
@@ -140,7 +140,7 @@ public final class Multiparts {
         withUpload(
             call,
             upload -> {
-              Optional<Bytes> key = key(call, upload);
+              Optional<Bytes> key = verifiedCustomerKey(call, upload);
               return source.read(
                   range,
                   upload.details().checksum().map(Checksums::algorithm),

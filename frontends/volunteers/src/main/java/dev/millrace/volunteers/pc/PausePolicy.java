@@ -24,31 +24,31 @@ final class PausePolicy {
   static final String LOW_MEMORY_REASON = "its memory is nearly used up";
 
   private final VolunteerLimits limits;
-  private Usage before;
-  private long beforeNanos;
+  private Usage windowStartUsage;
+  private long windowStartNanos;
   private long inUseUntilNanos;
   private long lowMemoryUntilNanos;
   private boolean loadKnown;
 
   PausePolicy(VolunteerLimits limits, Usage first, long now) {
     this.limits = limits;
-    this.before = first;
-    this.beforeNanos = now;
+    this.windowStartUsage = first;
+    this.windowStartNanos = now;
     this.inUseUntilNanos = now;
     this.lowMemoryUntilNanos = now;
   }
 
   /// Takes a new measurement into account, and returns the reason to pause, if any.
   Optional<String> step(Usage usage, long now) {
-    if (now - beforeNanos >= LOAD_NANOS) {
+    if (now - windowStartNanos >= LOAD_NANOS) {
       long otherProgramsCpuNanos =
-          usage.allCpuNanos() - before.allCpuNanos() - (usage.ownCpuNanos() - before.ownCpuNanos());
-      if (otherProgramsCpuNanos > IDLE_CORES * (now - beforeNanos)) {
+          usage.allCpuNanos() - windowStartUsage.allCpuNanos() - (usage.ownCpuNanos() - windowStartUsage.ownCpuNanos());
+      if (otherProgramsCpuNanos > IDLE_CORES * (now - windowStartNanos)) {
         inUseUntilNanos = now + QUIET_NANOS;
       }
       loadKnown = usage.allCpuNanos() > 0;
-      before = usage;
-      beforeNanos = now;
+      windowStartUsage = usage;
+      windowStartNanos = now;
     }
     if (usage.residentBytes() > MEMORY_SHARE * limits.memoryBytes()) {
       lowMemoryUntilNanos = now + QUIET_NANOS;
