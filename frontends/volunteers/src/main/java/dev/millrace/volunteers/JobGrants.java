@@ -17,11 +17,15 @@ import java.util.Set;
 
 /// Decides which jobs' input data a volunteer (a PC that lends CPU time without joining the
 /// cluster) may see. The job must have asked for volunteers, and all its input buckets must allow
-/// them. The gateway checks this itself, from the task orders that it receives and from the
-/// catalog, instead of trusting the balancer (job scheduler). Thread-safe.
+/// them. Thread-safe.
+///
+/// The gateway (the node that the volunteer connects to) checks this itself, instead of trusting
+/// the balancer (job scheduler). It learns a job's options and buckets from the task orders that it
+/// receives, and asks the catalog whether those buckets allow volunteers.
 final class JobGrants {
   private static final int CACHED_GRANTS = 256;
 
+  /// A job that has asked for volunteers, with the input buckets seen in its task orders so far.
   private record Grant(Priority priority, Set<BucketName> buckets) {}
 
   private final LruMap<JobId, Grant> grants = new LruMap<>(CACHED_GRANTS);

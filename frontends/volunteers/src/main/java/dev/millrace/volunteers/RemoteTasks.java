@@ -72,7 +72,10 @@ final class RemoteTasks {
     return inbox == null || inbox.offer(packet);
   }
 
-  /// Has the volunteer compute a piece. See [dev.millrace.program.Call#run].
+  /// Has the volunteer compute a piece, and returns the state that the job's combining step needs
+  /// from it. See [dev.millrace.program.Call#run].
+  ///
+  /// @param library the fingerprint of this node's compression library, if the task uses one
   Bytes run(
       String program,
       List<String> arguments,
@@ -119,6 +122,8 @@ final class RemoteTasks {
         "volunteer '" + volunteer + "': " + why + ": another worker gets the piece");
   }
 
+  /// One task in progress. Its thread takes the volunteer's requests from `inbox` and answers them,
+  /// until the result or a failure arrives.
   private final class Served {
     /// Holds the maximum number of unanswered requests, plus the final result.
     private final BlockingQueue<Packet.OfTask> inbox = new ArrayBlockingQueue<>(Packet.CREDIT + 1);
@@ -130,7 +135,8 @@ final class RemoteTasks {
     private long lastPacketNanos = beganNanos;
     private long lastPermissionCheckNanos = beganNanos;
 
-    /// The range of the input that is currently in the context's buffer.
+    /// This field and the next two say which bytes of the input are in the context's buffer. The
+    /// segment index is -1 before the first read.
     private int bufferedSegment = -1;
 
     private long bufferedPosition;
@@ -211,6 +217,7 @@ final class RemoteTasks {
       byte[] data = new byte[request.length()];
       for (int done = 0; done < data.length; ) {
         long position = request.position() + done;
+        // Refill the buffer if it doesn't contain this position.
         if (index != bufferedSegment
             || position < bufferedPosition
             || position >= bufferedPosition + bufferedBytes) {

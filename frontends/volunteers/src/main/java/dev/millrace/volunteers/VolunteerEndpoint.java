@@ -54,11 +54,16 @@ public final class VolunteerEndpoint implements Registration {
   /// which gives their `Bye` packets time to be sent.
   private final Set<VolunteerSession> leaving = ConcurrentHashMap.newKeySet();
 
-  /// The sessions whose end hasn't been recorded in the catalog yet.
+  /// The sessions that have been removed from `sessions`, but that the catalog still shows as
+  /// connected. `syncWithCatalog` records their end, and then forgets them.
   private final Map<VolunteerId, VolunteerSession> unreported = new ConcurrentHashMap<>();
 
   private final ExecutorService cleanupExecutor = Executors.newVirtualThreadPerTaskExecutor();
+
+  /// The periodic background tasks ("duties") that this endpoint has started.
   private final List<Registration> timers = new CopyOnWriteArrayList<>();
+
+  /// All gateways of the cluster, which are sent to volunteers as alternatives to this one.
   private volatile List<GatewayAddress> gateways = List.of();
 
   @GuardedBy("this")
@@ -70,6 +75,8 @@ public final class VolunteerEndpoint implements Registration {
   public VolunteerEndpoint(VolunteerAdmin admin, ProxyWorkers host, IdSource ids, Duties duties) {
     this.duties = duties;
     this.admin = admin;
+    // The number of tasks that fit into the heap's share limits both the sessions and, through the
+    // semaphore below, the tasks of all sessions together.
     this.maxSessions = (int) (Runtime.getRuntime().maxMemory() / HEAP_DIVISOR / BYTES_PER_TASK);
     this.parts =
         new VolunteerSession.Parts(
@@ -160,8 +167,10 @@ public final class VolunteerEndpoint implements Registration {
     }
   }
 
-  /// Ends the sessions of revoked or suspended volunteers, and updates the sessions' presence
-  /// records in the catalog.
+  /// Ends the sessions of revoked or suspended volunteers. Each of the others is registered with
+  /// the balancer (job scheduler) if it is ready for tasks, and gets the current list of gateways.
+  /// Finally, this updates each session's presence record, which stores its connection state in the
+  /// catalog.
   private void syncWithCatalog() {
     List<VolunteerSession> greeted =
         Stream.concat(sessions.stream(), unreported.values().stream())

@@ -55,10 +55,15 @@ final class VolunteerSession {
       IdSource ids,
       Clock clock) {}
 
+  /// The volunteer whose token authenticated this connection.
   private final Holder volunteer;
+
   private final String address;
   private final Parts parts;
+
+  /// This session's id. The presence record stores the id of the volunteer's latest session.
   private final String id;
+
   private final PacketChannel channel;
   private final JobGrants grants;
   private final RemoteTasks tasks;
@@ -72,9 +77,11 @@ final class VolunteerSession {
   @GuardedBy("this")
   private Optional<Registration> workerRegistration = Optional.empty();
 
+  /// The id under which the balancer knows the volunteer. Each registration gets a new one.
   @GuardedBy("this")
   private NodeId worker;
 
+  /// The number of tasks that had started when `samplePresence` last ran.
   @GuardedBy("this")
   private long tasksSeen;
 
@@ -108,6 +115,9 @@ final class VolunteerSession {
     return hello != null;
   }
 
+  /// Handles a packet from the volunteer, which must send one `Hello`, and after that only `Status`
+  /// packets and packets about its tasks. Anything else ends the session, as does a task that has
+  /// too many unanswered requests (exceeds its credit).
   private void receive(Packet packet) {
     if (packet instanceof Packet.Hello helloPacket && hello == null) {
       greet(helloPacket);
@@ -223,6 +233,8 @@ final class VolunteerSession {
   }
 
   /// Ends the session with a `Bye` packet. The endpoint closes the socket a moment later.
+  ///
+  /// @param retry whether the volunteer should try to connect again
   void end(String why, boolean retry) {
     channel.send(new Packet.Bye("volunteer '" + volunteer.name() + "': " + why, retry));
     channel.closed(why);
@@ -245,6 +257,7 @@ final class VolunteerSession {
     }
     Presence now = samplePresence(Objects.requireNonNull(hello));
     Connection before = stored.value().connection();
+    // Write to the catalog only if something has changed, or the record is due for renewal.
     if (now.state() != stored.value().state()
         || !now.connection().pause().equals(before.pause())
         || !now.connection().worker().equals(before.worker())

@@ -28,7 +28,8 @@ import java.util.function.Function;
 /// decision 38.
 public final class ClientEndpoint implements ClientService, Registration {
 
-  /// Registers a foreign worker, which is an external program that runs tasks, with the balancer.
+  /// Registers a foreign worker, which is an external program that runs tasks, with the balancer
+  /// (job scheduler).
   public interface Host {
     /// Starts a separate worker that runs the tasks of an instruction. Closing the registration
     /// cancels them.
@@ -76,7 +77,8 @@ public final class ClientEndpoint implements ClientService, Registration {
   }
 
   /// Ends the sessions of clients that have timed out or whose key was revoked, and stops the
-  /// workers of ended sessions.
+  /// workers of ended sessions. A background task calls this periodically. While there are no
+  /// clients, that task mostly sleeps until one connects.
   public void step() {
     if (handlers.isEmpty()) {
       DutyRun.idleUntil(connected);

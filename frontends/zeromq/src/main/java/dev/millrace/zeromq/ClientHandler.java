@@ -35,6 +35,9 @@ final class ClientHandler implements ClientService.Handler {
   private static final Logger LOG = LoggerFactory.getLogger(ClientHandler.class);
 
   /// The dependencies that all handlers of a gateway share.
+  ///
+  /// @param host registers a client as a worker with the balancer (job scheduler)
+  /// @param refusals counts the rejected messages and dropped connections of all clients
   record Parts(
       ClientFiles files,
       ClientEndpoint.Host host,
@@ -46,7 +49,7 @@ final class ClientHandler implements ClientService.Handler {
   private final Connection connection;
   private final Parts parts;
 
-  /// This field is written under this object's lock.
+  /// Null until the client offers to run tasks. Written only under this object's lock.
   private volatile @Nullable ForeignWorker worker;
 
   @GuardedBy("this")
@@ -118,10 +121,14 @@ final class ClientHandler implements ClientService.Handler {
                 window(store.credit()), new Header.FileResponse(version, store.lengthBytes())));
   }
 
+  /// Files are transferred in small messages called pieces. The client's `credit` is the number of
+  /// pieces that may be in flight at once.
   private FlowControlWindow window(int credit) {
     return new FlowControlWindow(connection, credit, () -> {});
   }
 
+  /// Returns the client's worker. A client sends an `Idle` request whenever it wants a task, and
+  /// the first one registers it as a worker.
   private synchronized ForeignWorker register(ClientRequest.Idle offer) {
     ClientFiles.require(key, ClientRight.WORK);
     connection.requireOpen(); // Otherwise nobody would stop the worker.

@@ -13,9 +13,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks the requests in flight between a gateway and one ZeroMQ client. Files are transferred in
-/// small messages (pieces), each of which needs a response, and a transfer's credit limits how many
-/// pieces may be unanswered.
+/// Tracks the requests in flight between a gateway and one ZeroMQ client. Requests go both ways.
+/// The client sends a request, such as one to fetch a file. While serving it, the gateway sends the
+/// client a request for each small part (piece) of the file. The transfer's *credit* limits how
+/// many of those may be unanswered.
 ///
 /// A client may have only one request in progress, and must have responded to all pieces of its
 /// previous request. A client that stops reading therefore ties up no more memory than one
@@ -24,6 +25,7 @@ final class Connection {
   /// The longest wait for the response to a piece, and for a worker's next request.
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+  /// A request that the gateway has sent to the client.
   private record PendingRequest(CompletableFuture<Message> response, long sentNanos) {}
 
   private final ClientService.Client client;
@@ -32,9 +34,11 @@ final class Connection {
   @GuardedBy("this")
   private final Deque<PendingRequest> pending = new ArrayDeque<>();
 
+  /// Whether the gateway is serving a request from the client.
   @GuardedBy("this")
   private boolean inRequest;
 
+  /// When the client's last request ended.
   @GuardedBy("this")
   private long lastRequestNanos;
 
@@ -84,7 +88,8 @@ final class Connection {
     return pendingRequest.response();
   }
 
-  /// Returns whether the client has kept the gateway waiting for too long.
+  /// Returns whether the client has kept the gateway waiting for longer than [#TIMEOUT], either for
+  /// a response or for its next request.
   ///
   /// @param owesRequests whether the client must also keep sending requests, as a worker must
   synchronized boolean isSilent(boolean owesRequests) {

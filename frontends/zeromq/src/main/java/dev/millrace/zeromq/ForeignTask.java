@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// gateway over ZeroMQ. Only the task's own thread may use the task's input and output, so the
 /// threads that receive the worker's requests hand them to that thread, which runs [#serve].
 /// Thread-safe.
+///
+/// The worker drives the attempt. It downloads the task's inputs with `Input` requests, uploads its
+/// result with `Output` requests, and sends `Running` as a heartbeat. It ends with `Finished` or
+/// `Failed`.
 final class ForeignTask {
   private record Request(
       ClientRequest.OfAttempt clientRequest,
@@ -129,8 +133,8 @@ final class ForeignTask {
   }
 
   /// Handles the worker's requests until it has finished. If the worker has disconnected, this
-  /// waits until the task is cancelled, so that the balancer sees a lost worker instead of a failed
-  /// task.
+  /// waits until the task is cancelled, so that the balancer (job scheduler) sees a lost worker
+  /// instead of a failed task.
   ///
   /// @throws MillraceException `PROGRAM_FAILED`, `UNAVAILABLE` if the worker abandoned the task, or
   ///   any error from the input or output
@@ -216,6 +220,8 @@ final class ForeignTask {
     return new FlowControlWindow(connection, credit, context::check);
   }
 
+  /// Returns the header for the messages of a transfer. The header needs a file id, and a task's
+  /// inputs and output use the job's id for that.
   private Header.FileResponse header(long lengthBytes) {
     return new Header.FileResponse(new VersionId(attempt.job().value()), lengthBytes);
   }

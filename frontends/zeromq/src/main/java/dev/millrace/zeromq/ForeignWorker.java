@@ -44,11 +44,20 @@ final class ForeignWorker implements Instruction {
   private static final long IDLE_MILLIS = 1000;
 
   private final NodeId id;
+
+  /// The id of the client key with which the program has connected.
   private final NodeId key;
+
   private final InstructionInfo info;
+
+  /// The program's first request for a task, which describes its options and version.
   private final ClientRequest.Idle offer;
+
   private final Connection connection;
+
+  /// Passes a task from its own thread to the thread that serves the program's request for a task.
   private final SynchronousQueue<ForeignTask> handOver = new SynchronousQueue<>(true);
+
   private final AtomicLong attempts = new AtomicLong();
   private volatile @Nullable ForeignTask latestTask;
 
@@ -72,6 +81,7 @@ final class ForeignWorker implements Instruction {
       throw MillraceException.invalid(
           "offer: it differs from the first one: connect again to change it");
     }
+    // A worker that asks for a task has abandoned its previous one, if that is still running.
     Optional.ofNullable(latestTask).ifPresent(ForeignTask::end);
     Waits.uninterrupted(() -> latestTask = handOver.poll(IDLE_MILLIS, TimeUnit.MILLISECONDS));
     ForeignTask task = latestTask;

@@ -35,8 +35,12 @@ final class AwsChunkedInput extends BlockInput {
   private final Optional<ChunkSignatures> signatures;
   private final Optional<String> trailerName;
 
+  /// Hashes the current chunk. Null if the chunks aren't signed.
   private @Nullable Hasher chunkHasher;
+
+  /// The signature from the current chunk's first line, or an empty string if it has none.
   private String signature = "";
+
   private long leftInChunk;
   private boolean ended;
   private Optional<String> trailer = Optional.empty();

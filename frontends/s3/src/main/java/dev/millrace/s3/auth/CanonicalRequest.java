@@ -8,15 +8,17 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Builds the canonical request that Signature Version 4 signs. Each character in it represents one
-/// byte.
+/// Builds the canonical request of AWS Signature Version 4: the normalized text of a request's
+/// method, path, query, signed headers and body hash, which the client and the server both sign.
+/// Each character in the text represents one byte (Latin-1), as in HTTP header values.
 final class CanonicalRequest {
   private static final Pattern BLANKS = Pattern.compile("[ \t]+");
 
   private CanonicalRequest() {}
 
-  /// Builds the canonical request for one spelling of the path.
+  /// Builds the canonical request. In header values, each run of spaces and tabs becomes one space.
   ///
+  /// @param path one of the spellings that [#paths] returns
   /// @param signedHeaders the names of the signed headers, separated by `;`
   static String of(S3Request request, String path, String signedHeaders, String payloadHash) {
     StringBuilder text = new StringBuilder(512);

@@ -28,6 +28,9 @@ final class ChunkSignatures {
     verify("-TRAILER", SigningKey.sha256(lines), signature);
   }
 
+  /// Verifies the next signature in the chain. AWS defines the signed text as these lines: the
+  /// algorithm's name with the suffix `kind`, the request's time, the credential scope, the
+  /// previous signature, and `digests`.
   private void verify(String kind, String digests, String signature) {
     if (!key.verify(
         String.join("\n", SigningKey.ALGORITHM + kind, timeAndScope, previous, digests),

@@ -35,13 +35,17 @@ public final class Payload extends BlockInput {
   /// A digest that the body must match.
   private record Expected(Hasher hasher, Predicate<byte[]> matches, S3Error error) {}
 
+  /// Opens the decoded body on the first read.
   private final Supplier<InputStream> opener;
+
   private final List<Expected> expectedDigests = new ArrayList<>();
   private OptionalLong length;
   private Optional<byte[]> md5 = Optional.empty();
   private Optional<ChecksumAlgorithm> algorithm = Optional.empty();
 
+  /// The body's checksum in Base64. Set as a side effect when the digests are checked at the end.
   private Optional<String> checksum = Optional.empty();
+
   private @Nullable InputStream source;
   private long position;
   private boolean ended;
@@ -50,13 +54,17 @@ public final class Payload extends BlockInput {
   /// Validates the headers that describe the body, without reading it.
   ///
   /// @param rawLength the length of the stream that `raw` supplies, if known
-  /// @param checksumHeaderApplies whether an `x-amz-checksum-` header describes this body
+  /// @param checksumHeaderApplies whether an `x-amz-checksum-` header describes this body. False
+  ///   for `CompleteMultipartUpload`, where it describes the whole object
   public Payload(
       S3Request request,
       Signer signer,
       Supplier<InputStream> raw,
       OptionalLong rawLength,
       boolean checksumHeaderApplies) {
+    // This header holds either the body's SHA-256, or a keyword that says how the body is sent.
+    // `STREAMING-` keywords mean the `aws-chunked` encoding. If the keyword ends in `-TRAILER`, a
+    // checksum follows the last chunk, and `x-amz-trailer` gives its name.
     String hash = request.header(Signatures.CONTENT_SHA256).orElse(Signatures.UNSIGNED_PAYLOAD);
     Optional<String> trailer =
         request.header("x-amz-trailer").map(name -> name.toLowerCase(Locale.ROOT));
@@ -112,6 +120,9 @@ public final class Payload extends BlockInput {
     return text.isPresent() ? OptionalLong.of(Long.parseLong(text.get())) : OptionalLong.empty();
   }
 
+  /// Registers the check of the client's checksum, if there is one. A request may have only one,
+  /// either in an `x-amz-checksum-` header or in a trailer. A trailer's value arrives after the
+  /// data, so it is fetched only when the check runs.
   private void expectChecksum(
       S3Request request, Optional<String> trailer, boolean checksumHeaderApplies) {
     for (ChecksumAlgorithm candidate : ChecksumAlgorithm.values()) {
@@ -231,7 +242,11 @@ public final class Payload extends BlockInput {
         digest.hasher.update(target, offset, count);
       }
     }
+    // The body is complete at end-of-stream, or once the announced length has been read. Verify it
+    // before handing over the last bytes, because the caller may never read again.
     if (count < 0 || position >= length.orElse(Long.MAX_VALUE)) {
+      // Reject a body that is shorter or longer than announced. The extra read also makes a chunked
+      // stream process its final chunk and its trailer.
       if (position != length.orElse(position) || (count >= 0 && in.read() >= 0)) {
         throw S3Error.INCOMPLETE_BODY.exception();
       }

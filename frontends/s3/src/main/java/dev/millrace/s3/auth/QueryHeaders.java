@@ -39,6 +39,8 @@ public final class QueryHeaders {
         .parameters()
         .forEach((parameter, text) -> {
           String name = parameter.toLowerCase(Locale.ROOT);
+          // Every `x-amz-` parameter counts as a header. A standard header such as `content-type`
+          // counts only in a write, and only if it has a value.
           boolean isHeader =
               name.startsWith("x-amz-")
                   || (!request.isReadOnly() && !text.isEmpty() && isStandard(name));
@@ -61,6 +63,7 @@ public final class QueryHeaders {
 
   private static void add(Map<String, String> headers, String name, String value) {
     String sent = headers.putIfAbsent(name, value);
+    // The content headers (`S3Attributes.HEADERS`) are allowed to differ from the URL.
     boolean differs = sent != null && !sent.equals(value) && !S3Attributes.HEADERS.contains(name);
     if (differs || !HeaderText.valid(name, value)) {
       throw S3Error.INVALID_ARGUMENT.exception(

@@ -27,7 +27,8 @@ final class SignatureV2 {
   static final String ACCESS_KEY = "AWSAccessKeyId";
   static final String SCHEME = "AWS ";
 
-  /// The query parameters that are signed, in addition to the subresources.
+  /// The query parameters that Version 2 signs, in addition to the subresources (parameters that
+  /// select an operation, such as `acl` or `uploadId`). It leaves the rest of the query unsigned.
   private static final Pattern SIGNED =
       Pattern.compile(
           "partNumber|versionId|response-(cache-control|expires|content-(disposition|encoding|language|type))");
@@ -44,6 +45,8 @@ final class SignatureV2 {
     if (!expires.matches("\\d{1,12}") || Long.parseLong(expires) * 1000 <= nowMillis) {
       throw S3Error.ACCESS_DENIED.exception("Request has expired");
     }
+    // An empty key means a URL for a bucket. Standard and `x-amz-` headers are allowed in its
+    // query, as well as the signed parameters and the signature itself.
     for (String name : request.parameters().keySet()) {
       if (request.key().isEmpty()
           && !isSignedParameter(name)
@@ -59,6 +62,8 @@ final class SignatureV2 {
   /// Verifies the signature of an `Authorization` header. The caller must check that the request
   /// time (`requestTimeMillis`) is recent.
   static void verifyHeader(S3Request request, String secret, String signature) {
+    // If `x-amz-date` is present, it is signed with the other `x-amz-` headers, and the date line
+    // of the signed text is empty.
     String date = request.header("x-amz-date").isPresent() ? "" : request.header("date").orElse("");
     verifyRequest(request, date, secret, signature);
   }
@@ -73,6 +78,9 @@ final class SignatureV2 {
                     "The request needs a valid x-amz-date or Date header"));
   }
 
+  /// Rebuilds the text that the client signed, and verifies the signature against it.
+  ///
+  /// @param time the text's date line: a presigned URL's `Expires` value, or the `Date` header
   private static void verifyRequest(S3Request sent, String time, String secret, String signature) {
     S3Request request = QueryHeaders.merge(sent);
     StringBuilder head = new StringBuilder(request.method()).append('\n');
@@ -104,6 +112,7 @@ final class SignatureV2 {
     return sent.contains(path) ? sent : List.of(path);
   }
 
+  /// Returns the signed parameters, sorted by name, such as `?partNumber=1&uploadId=abc`.
   private static String query(S3Request request) {
     SortedMap<String, String> pairs = new TreeMap<>();
     request

@@ -34,8 +34,9 @@ public final class Signatures {
   static final String CONTENT_SHA256 = "x-amz-content-sha256";
   static final String UNSIGNED_PAYLOAD = "UNSIGNED-PAYLOAD";
 
-  /// The hash of an empty body, which is assumed when a request has no hash header. When curl
-  /// before 8.0 uploads a file, it signs this hash and sends no such header. The body then counts
+  /// The SHA-256 of an empty body. A request that is signed in its `Authorization` header, but has
+  /// no `x-amz-content-sha256` header, is assumed to have signed this hash. curl before 8.0 does
+  /// that even when it uploads a file, so the actual body isn't compared with the hash, and counts
   /// as unsigned.
   private static final String EMPTY_BODY_HASH = SigningKey.sha256("");
 
@@ -137,6 +138,7 @@ public final class Signatures {
             request,
             parseHeaderSignature(request, request.header("authorization").orElse(""), "sts", hash),
             address);
+    // Reject every unsigned `x-amz-` header, without exceptions.
     var _ = signer.requireSigned(request, _ -> false);
     return signer;
   }
@@ -160,6 +162,8 @@ public final class Signatures {
             unsigned);
       }
     }
+    // No spelling of the path matched. If this is a write for which an empty body had to be
+    // assumed, the client may have signed its real body without stating the hash, so add a hint.
     if (!request.isReadOnly()
         && unverified.payloadHash.equals(EMPTY_BODY_HASH)
         && request.header(CONTENT_SHA256).isEmpty()) {
@@ -231,6 +235,8 @@ public final class Signatures {
         name ->
             Optional.ofNullable(fields.get(name))
                 .orElseThrow(S3Error.AUTHORIZATION_HEADER_MALFORMED::exception);
+    // Take the time from `x-amz-date`, or else from `Date`, which may be in either HTTP's date
+    // format or that of `x-amz-date`.
     Optional<String> amzDate = request.header("x-amz-date");
     long millis =
         (amzDate.isPresent()
@@ -282,6 +288,8 @@ public final class Signatures {
       throw S3Error.ACCESS_DENIED.exception("Request has expired");
     }
     String signedHeaders = field.apply("X-Amz-SignedHeaders");
+    // A presigned URL normally leaves the body unsigned. It covers the body's hash only if the hash
+    // is in the query, or in a signed header.
     Optional<String> signedHash =
         signedHeaders.contains(CONTENT_SHA256) ? request.header(CONTENT_SHA256) : Optional.empty();
     return new UnverifiedSignature(
@@ -300,8 +308,9 @@ public final class Signatures {
     if (!signed.contains("host")) {
       throw S3Error.ACCESS_DENIED.exception("The header host must be signed");
     }
-    // The payload hash is exempt: it is either part of the signed text anyway, or only adds a
-    // check.
+    // `x-amz-content-sha256` needn't be listed. With a signature in the `Authorization` header, its
+    // value is part of the signed text anyway. Added to a presigned URL, it only causes an extra
+    // check of the body.
     return request.headers().keySet().stream()
         .filter(name ->
             name.startsWith("x-amz-") && !signed.contains(name) && !name.equals(CONTENT_SHA256))

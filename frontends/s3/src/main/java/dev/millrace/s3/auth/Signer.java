@@ -40,6 +40,9 @@ public final class Signer {
   private final Optional<ChunkSignatures> chunkSignatures;
   private final List<String> unsignedHeaders;
 
+  /// @param chunkSignatures verifies a body that is sent in signed chunks. Present only if the
+  ///   request's header or query has a Version 4 signature
+  /// @param unsignedHeaders the names of the `x-amz-` headers that the signature doesn't cover
   Signer(
       S3Access.Key key,
       Kind kind,
@@ -84,10 +87,12 @@ public final class Signer {
     }
   }
 
-  /// Rejects a request that still has an unsigned `x-amz-` header. Otherwise the holder of a
-  /// presigned URL could add a header that turns the upload into a copy.
+  /// Rejects a request that has an `x-amz-` header which its signature doesn't cover. Otherwise the
+  /// holder of a presigned URL could add a header that turns the upload into a copy. Headers that
+  /// have already been removed from `request` don't count.
   ///
-  /// @param ignored tests whether a header has no effect
+  /// @param ignored tests whether a header would have no effect. Such a header is dropped instead
+  ///   of causing an error
   /// @return the request without its unsigned headers, so that they can't satisfy a policy
   ///   condition
   public S3Request requireSigned(S3Request request, Predicate<String> ignored) {

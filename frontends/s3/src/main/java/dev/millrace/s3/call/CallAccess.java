@@ -14,8 +14,12 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /// The part of [S3Access] that an S3 request handler may use. It exposes only the policy, ACL, CORS
-/// rules and events of the request's bucket. A handler can change only what the request's permitted
-/// action covers: for example, `PutBucketAcl` can change the ACL but not the policy.
+/// rules and events of the request's bucket.
+///
+/// The *permitted action* is the S3 action that the operation's permission check allowed. A handler
+/// can change only what that action covers: for example, `PutBucketAcl` can change the ACL but not
+/// the policy. `call.permittedAction()` throws `AccessDenied` if no action has been allowed, so
+/// some methods call it only as a check.
 public final class CallAccess {
   private final S3Access access;
   private final S3Call call;
@@ -68,6 +72,8 @@ public final class CallAccess {
         });
   }
 
+  /// Returns `before`, with only the field that `action` may change taken from `after`. The result
+  /// equals `after` only if no other field was changed.
   private static BucketAccess permittedPart(
       S3Action action, BucketAccess before, BucketAccess after) {
     return switch (action) {

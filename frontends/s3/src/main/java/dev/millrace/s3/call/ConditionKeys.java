@@ -13,7 +13,10 @@ import java.util.Set;
 
 /// Supplies the values of a request for the condition keys in a bucket policy. A key has a value
 /// only for the actions that actually use it. Otherwise a client could satisfy a condition just by
-/// adding a parameter.
+/// adding a parameter. For example, `s3:prefix` has a value in a listing, but not in a `GetObject`
+/// request with `?prefix=public/`.
+///
+/// @param version the version id that the action applies to, as the request spells it
 record ConditionKeys(
     Exchange exchange,
     S3Request request,
@@ -31,6 +34,8 @@ record ConditionKeys(
 
   /// The values of a condition key, whose name is in lower case.
   List<String> values(String key) {
+    // `s3:requestobjecttag/NAME` is the value of one tag. `s3:requestobjecttagkeys`, which has no
+    // slash, is the list of all tag names.
     if (key.startsWith("s3:requestobjecttag")) {
       Map<String, String> tags =
           S3Request.parameters(
@@ -39,6 +44,7 @@ record ConditionKeys(
           ? Optional.ofNullable(tags.get(key.substring(key.indexOf('/') + 1))).stream().toList()
           : List.copyOf(tags.keySet());
     }
+    // `key.substring(3)` removes `s3:`, which leaves the name of the header or parameter.
     Optional<String> value =
         switch (key) {
           case "aws:securetransport" -> Optional.of(Boolean.toString(exchange.secure()));

@@ -66,8 +66,12 @@ public final class S3Call {
   /// The request as policy conditions see it.
   private S3Request requestForConditions;
 
+  /// A view of the store that allows the actions permitted so far. Null before the first one.
   private @Nullable Millrace permittedStore;
+
+  /// The main action, once the guard has allowed it.
   private Optional<S3Action> action = Optional.empty();
+
   private Optional<Function<Map<String, String>, Response>> replacementResponse = Optional.empty();
 
   /// @param responseHeaders the headers to send with any response, including an error
@@ -160,8 +164,9 @@ public final class S3Call {
     return bytes;
   }
 
-  /// Overrides a header's value for policy conditions, for cases where the effective value comes
-  /// from somewhere else.
+  /// Changes the value of a header as policy conditions see it. An empty `value` hides the header.
+  /// For example, `PutObjectTagging` has its tags in the body, but conditions on tags read the
+  /// `x-amz-tagging` header.
   public void overrideConditionHeader(String header, Optional<String> value) {
     Map<String, String> headers = new HashMap<>(requestForConditions.headers());
     headers.compute(header, (_, _) -> value.orElse(null));
@@ -247,6 +252,9 @@ public final class S3Call {
     return new ConditionKeys(exchange, requestForConditions, signer, action, version);
   }
 
+  /// Asks the guard for an action, and adds it to the actions that [#millrace] allows.
+  ///
+  /// @param found the ACL, tags and other details of the version, if it has already been read
   private void permit(
       S3Action action,
       BucketName bucket,

@@ -27,9 +27,11 @@ public final class EventStream {
             call.request().values(S3Request.EVENTS),
             call.parameter("prefix").orElse(""),
             call.parameter("suffix").orElse(""));
+    // Fail with `AccessDenied` before the response starts if the caller may not list the prefix.
     var _ = call.access().listableKeys();
     try (BucketEvents.Watch watch = call.access().watch(filter)) {
       call.responseHeader("Cache-Control", "no-cache");
+      // Otherwise an nginx proxy would buffer the events.
       call.responseHeader("X-Accel-Buffering", "no");
       call.stream("text/event-stream", body -> follow(call, watch, body));
     }
@@ -42,6 +44,7 @@ public final class EventStream {
         body.write(PING.getBytes(UTF_8));
       }
       body.flush();
+      // If there are no events, this waits for a fraction of a second.
       List<BucketEvents.Message> messages = watch.poll();
       // Check the permissions after reading the events, so that no event that follows a revocation
       // is shown.

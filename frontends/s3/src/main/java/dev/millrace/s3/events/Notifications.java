@@ -15,7 +15,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reads and writes the notification configuration of a bucket.
+/// Handles the S3 operations that get and set a bucket's notification configuration, which says
+/// which events are sent to which target.
+///
+/// An entry's *element* is `Queue`, `Topic` or `CloudFunction`. It determines two XML names: the
+/// entry is a `<QueueConfiguration>`, for example, and its child `<Queue>` holds the target's ARN.
 public final class Notifications {
   private static final String ROOT = "NotificationConfiguration";
   private static final String ENTRY_SUFFIX = "Configuration";

@@ -25,11 +25,18 @@ final class FormParts extends BlockInput {
   private static final Pattern FILE_NAME =
       Pattern.compile("(?im)^content-disposition:.*?; *filename=\"([^\"]*)");
 
+  /// The names in a part's `Content-Disposition` header.
+  ///
+  /// @param name the form field's name, in lower case
+  /// @param fileName the uploaded file's name, or an empty string if there is none
   record Head(String name, String fileName) {}
 
   private final InputStream source;
   private final byte[] delimiter;
+
+  /// Holds the bytes that have been received but not yet consumed, from `start` up to `end`.
   private final byte[] buffer = new byte[BUFFER_BYTES];
+
   private int start;
   private int end;
 
@@ -53,6 +60,8 @@ final class FormParts extends BlockInput {
       throw S3Error.MALFORMED_POST_REQUEST.exception();
     }
     start += delimiter.length;
+    // The delimiter is followed either by `--`, which ends the form, or by the next part's headers,
+    // which end with an empty line.
     StringBuilder head = new StringBuilder();
     while (head.length() < 4 || head.indexOf("\r\n\r\n", head.length() - 4) < 0) {
       fill(1);
@@ -77,6 +86,8 @@ final class FormParts extends BlockInput {
   @Override
   public int read(byte[] target, int offset, int length) throws IOException {
     fill(delimiter.length);
+    // Hold back the last `delimiter.length - 1` buffered bytes, which may be the beginning of a
+    // delimiter. Copying stops at a delimiter, and the next read reports the end of the part.
     int maxCount = Math.min(length, end - start - delimiter.length + 1);
     int count = 0;
     while (count < maxCount && !delimiterAt(start + count)) {

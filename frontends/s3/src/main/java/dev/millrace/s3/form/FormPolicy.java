@@ -28,8 +28,17 @@ record FormPolicy(long leastBytes, long mostBytes) {
       Pattern.compile(
           "policy|signature|awsaccesskeyid|x-amz-signature|x-ignore-.*|x-amz-checksum-.*");
 
-  /// Checks a form's fields against its policy.
+  /// Checks a form's fields against its policy, and returns the allowed range of file sizes. The
+  /// policy is a JSON object with an `expiration` and a list of `conditions` in these forms:
   ///
+  /// ```
+  /// {"acl": "private"}                   the field has exactly this value
+  /// ["eq", "$acl", "private"]            the same
+  /// ["starts-with", "$key", "photos/"]   the field starts with this value
+  /// ["content-length-range", 1, 1000]    the file has 1 to 1,000 bytes
+  /// ```
+  ///
+  /// @param base64 the policy, in Base64
   /// @param fields the fields by lowercase name, including the request's own `bucket`
   static FormPolicy check(String base64, Map<String, String> fields, long nowMillis) {
     JsonNode policy;
@@ -89,6 +98,8 @@ record FormPolicy(long leastBytes, long mostBytes) {
     return sizes;
   }
 
+  /// Fails unless the field meets the condition, and returns the field's name in lower case. A
+  /// missing field counts as an empty string.
   private static String requireFieldMatches(
       Map<String, String> fields, String field, Predicate<String> condition) {
     String name = field.toLowerCase(Locale.ROOT);

@@ -85,6 +85,8 @@ public final class FormUpload {
         policy.enforceSizeRange(parts));
   }
 
+  /// Reads the fields that precede the `file` field, and leaves `parts` at the start of the file's
+  /// content. As in S3, `${filename}` in the key is replaced by the uploaded file's name.
   private static Map<String, String> fields(FormParts parts) throws IOException {
     Map<String, String> fields = new HashMap<>();
     int remainingBytes = FIELDS_BYTES;
@@ -116,6 +118,7 @@ public final class FormUpload {
   /// signed, so they aren't used to describe the object.
   private static Map<String, String> headers(S3Request post, Map<String, String> fields) {
     Map<String, String> headers = new HashMap<>();
+    // These two are kept because a bucket policy can have conditions on them.
     Stream.of("referer", "user-agent")
         .forEach(name -> post.header(name).ifPresent(value -> headers.put(name, value)));
     fields.forEach((name, value) -> {
@@ -132,6 +135,7 @@ public final class FormUpload {
     return headers;
   }
 
+  /// Converts the XML in the `tagging` field to the `a=1&b=2` format of the `x-amz-tagging` header.
   private static String tags(String xml) {
     return XmlElement.parse(xml.getBytes(UTF_8), "Tagging").required("TagSet").all("Tag").stream()
         .map(tag ->

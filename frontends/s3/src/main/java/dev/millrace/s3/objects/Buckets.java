@@ -107,6 +107,7 @@ public final class Buckets {
 
   public static void head(S3Call call) {
     String prefix = call.parameter("prefix").orElse("");
+    // The result isn't needed. The listing fails if the bucket doesn't exist.
     var _ = call.files().list(ListRequest.all(call.bucket(), prefix).limitedTo(1));
     call.responseHeader("x-amz-bucket-region", REGION);
     call.respond(200);
@@ -114,6 +115,7 @@ public final class Buckets {
 
   /// Returns an empty location, which means `us-east-1`. Millrace has no regions.
   public static void location(S3Call call) {
+    // Fail if the bucket doesn't exist.
     var _ = call.files().objects().bucket(call.bucket());
     call.respond(new XmlWriter("LocationConstraint"));
   }
@@ -146,6 +148,7 @@ public final class Buckets {
         call.xml("VersioningConfiguration")
             .rejectUnsupported("ExcludedPrefixes", "ExcludeFolders")
             .allowOnly("Status", "MfaDelete", "MFADelete");
+    // Any element other than `Status` is one of the two spellings of MFA delete.
     if (xml.children().stream()
         .anyMatch(it -> !it.name().equals("Status") && it.text().equals("Enabled"))) {
       throw S3Error.NOT_IMPLEMENTED.exception("MFA delete is not implemented");

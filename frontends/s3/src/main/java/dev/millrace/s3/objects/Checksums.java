@@ -61,7 +61,7 @@ final class Checksums {
     checksum.ifPresent(it -> xml.add("Checksum" + it.algorithm(), it.value()));
   }
 
-  /// Returns the kind of checksum that a new upload asks for, as a checksum without a value.
+  /// Returns the algorithm and type that a new multipart upload asks for, as a [#placeholder].
   static Optional<Checksum> requestedForUpload(S3Call call) {
     Optional<ChecksumAlgorithm> requested = call.header(ALGORITHM).map(ChecksumAlgorithm::named);
     if (requested.isEmpty() && call.header(TYPE).isPresent()) {
@@ -84,7 +84,11 @@ final class Checksums {
     return new Checksum(algorithm.name(), type.equals(FULL) ? "" : "-");
   }
 
-  /// The checksum of a whole upload, from those of its parts.
+  /// Computes the checksum of a whole multipart upload from the checksums of its parts, without
+  /// reading the data. For a full-object CRC, the CRC of A followed by B is
+  /// `shift(crc(A), size(B)) ^ crc(B)`, which is applied once for each part.
+  ///
+  /// @param kind a [#placeholder] that gives the algorithm and type
   static Checksum join(Checksum kind, List<MultipartUpload.Part> parts) {
     ChecksumAlgorithm algorithm = algorithm(kind);
     Hasher hasher = algorithm.hasher();
@@ -124,6 +128,8 @@ final class Checksums {
   private static long shift(ChecksumAlgorithm algorithm, long crc, long followingBytes) {
     long polynomial = Objects.requireNonNull(POLYNOMIALS.get(algorithm));
     long one = 1L << (Byte.SIZE * algorithm.sizeBytes() - 1);
+    // In reflected order, the highest bit is the polynomial 1, and each shift to the right
+    // multiplies by x. So `power` starts as x^8, the factor for one following byte.
     long power = one >>> Byte.SIZE;
     long result = crc;
     for (long rest = followingBytes; rest > 0; rest >>>= 1) {
@@ -142,6 +148,7 @@ final class Checksums {
     long term = right;
     for (long bit = one; bit != 0; bit >>>= 1) {
       product ^= (left & bit) == 0 ? 0 : term;
+      // Multiply `term` by x. If that shifts out a set bit, reduce it by the CRC's polynomial.
       term = (term >>> 1) ^ (-(term & 1) & polynomial);
     }
     return product;

@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Handles conditional requests (RFC 9110 section 13). The conditions of writes and deletes are
-/// evaluated by the catalog.
+/// Handles conditional requests, such as those with `If-Match` (RFC 9110 section 13). The
+/// conditions of reads are evaluated here. Those of writes and deletes are only parsed into an
+/// `ObjectCondition`, which the catalog (the metadata store) evaluates when it commits the change.
 final class Conditions {
   private Conditions() {}
 
@@ -44,6 +45,7 @@ final class Conditions {
     Optional<ObjectInfo> current = Versions.ifStored(call.files().objects(), Versions.ref(call));
     Predicate<String> matchesCurrent =
         tags -> current.filter(it -> matchesEtag(tags, it)).isPresent();
+    // If present, `If-Match` must match the current version, and `If-None-Match` must not.
     if (!match.stream().allMatch(matchesCurrent) || noneMatch.filter(matchesCurrent).isPresent()) {
       throw S3Error.PRECONDITION_FAILED.exception();
     }
@@ -88,10 +90,14 @@ final class Conditions {
     return Versions.unquoted(etag);
   }
 
-  /// Checks the conditions of a read.
+  /// Checks the conditions of a read, and throws `PreconditionFailed` if `If-Match` or
+  /// `If-Unmodified-Since` isn't met. Each date header counts only if the corresponding ETag header
+  /// is absent.
   ///
-  /// @param prefix the prefix of the condition headers' names
-  /// @return false if the client already has this version
+  /// @param prefix the prefix of the headers' names: `x-amz-copy-source-` for the source of a copy,
+  ///   and otherwise empty
+  /// @return false if `If-None-Match` or `If-Modified-Since` shows that the client already has this
+  ///   version
   static boolean checkReadConditions(S3Call call, String prefix, ObjectInfo version) {
     boolean failed =
         call.header(prefix + "if-match")

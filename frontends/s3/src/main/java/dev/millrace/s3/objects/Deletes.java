@@ -106,6 +106,7 @@ public final class Deletes {
             .text();
     Optional<String> version = version(object);
     ObjectCondition condition = Conditions.of(object);
+    // Policy conditions must see this entry's own precondition, not the request's headers.
     call.overrideConditionHeader("if-match", object.text("ETag"));
     call.overrideConditionHeader("if-none-match", Optional.empty());
     try {
@@ -131,6 +132,7 @@ public final class Deletes {
     }
   }
 
+  /// Converts a failure to an error for one entry. A missing bucket fails the whole request.
   private static Outcome failed(MillraceException failure) {
     if (failure.code() == ErrorCode.NO_SUCH_BUCKET) {
       throw failure;

@@ -42,6 +42,8 @@ public final class Encryptions {
         : parseEncryption(algorithm.orElse(""), call.header(KEY_NAME));
   }
 
+  /// Maps S3's algorithm names to Millrace's kinds of encryption: `aws:kms` (SSE-KMS) is `NAMED`,
+  /// and `AES256` (SSE-S3) is `MANAGED`.
   private static Encryption parseEncryption(String algorithm, Optional<String> keyName) {
     if (algorithm.equals(KMS) && NAME.matcher(keyName.orElse("")).matches()) {
       return new Encryption(Encryption.Kind.NAMED, keyName.orElse(""));

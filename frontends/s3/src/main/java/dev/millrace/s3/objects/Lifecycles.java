@@ -29,6 +29,7 @@ public final class Lifecycles {
         call, version, call.millrace().bucketRules().recentLifecycle(version.bucket()));
   }
 
+  /// Adds the header for the rule that expires the version first, if any of the rules expires it.
   static void addExpirationHeader(S3Call call, ObjectInfo version, List<LifecycleRule> rules) {
     rules.stream()
         .filter(rule ->
@@ -80,6 +81,9 @@ public final class Lifecycles {
     call.respond(xml);
   }
 
+  /// Writes a rule's filter. A `plain` filter was given in S3's older form, a bare `Prefix`
+  /// element, and is written back that way. Otherwise, S3 requires an `And` element around two or
+  /// more conditions.
   private static void write(XmlWriter xml, LifecycleRule.Filter filter) {
     if (filter.plain()) {
       xml.add("Prefix", filter.prefix());
@@ -114,6 +118,7 @@ public final class Lifecycles {
         IntStream.range(0, elements.size())
             .mapToObj(i -> LifecycleXml.rule(elements.get(i), "unnamed-" + (i + 1)))
             .toList();
+    // The count falls short if an id is too long or repeated.
     if (rules.stream()
             .map(LifecycleRule::id)
             .filter(id -> id.length() <= ID_CHARS)

@@ -59,6 +59,10 @@ public final class Listings {
     return urlEncodeKeys ? UriCoding.encodePath(key) : key;
   }
 
+  /// Fetches the page that starts after `key` and `version`, and writes the elements that all
+  /// object listings have in common.
+  ///
+  /// @param versions whether to list all versions, rather than only the current ones
   private ListPage page(boolean versions, Optional<String> key, Optional<VersionId> version) {
     ListPage page =
         call.files()
@@ -186,7 +190,11 @@ public final class Listings {
     new Listings(call, "ListMultipartUploadsResult", "max-uploads").listUploads();
   }
 
+  /// Lists unfinished multipart uploads. The store doesn't group uploads by the delimiter, so this
+  /// method does: with the delimiter `/`, uploads to `a/1` and `a/2` become the single entry `a/`.
+  /// That can leave the response short, so it keeps fetching until the response is full.
   private void listUploads() {
+    // The position of the last entry listed so far, which starts as the client's marker.
     Optional<ListRequest.Cursor> last =
         nonEmptyParameter("key-marker")
             .map(key ->
@@ -212,6 +220,7 @@ public final class Listings {
             new ListRequest.Cursor(
                 folder.orElse(upload.key().value()),
                 folder.isEmpty() ? Optional.of(upload.id()) : Optional.empty());
+        // All uploads in one folder have the same cursor, so only the first adds an entry.
         if (!last.equals(Optional.of(next))) {
           folder.ifPresentOrElse(folders::add, () -> add(upload));
           last = Optional.of(next);
@@ -225,6 +234,8 @@ public final class Listings {
     call.respond(xml.add("IsTruncated", more && pageSize > 0));
   }
 
+  /// Returns the key up to and including the first delimiter after the prefix, which S3 calls a
+  /// common prefix. Empty if there is no such delimiter.
   private Optional<String> folder(String key) {
     int at =
         delimiter.isEmpty() || !key.startsWith(prefix)
@@ -233,7 +244,8 @@ public final class Listings {
     return at < 0 ? Optional.empty() : Optional.of(key.substring(0, at + delimiter.length()));
   }
 
-  /// Moves a cursor that is at a common prefix past every key that begins with that prefix.
+  /// Moves a cursor that is at a common prefix past every key that begins with that prefix. It pads
+  /// the prefix with the highest character (4 bytes in UTF-8) until it is longer than any key.
   private ListRequest.Cursor pastFolder(ListRequest.Cursor cursor) {
     return folder(cursor.key())
         .map(folder ->

@@ -75,7 +75,8 @@ public final class Locks {
     }
   }
 
-  /// Whether the request asks to bypass governance for a key, and the caller may do so.
+  /// Whether the request asks to override a key's retention period in governance mode (the mode
+  /// that privileged users can lift), and the caller has the permission to do so.
   static boolean bypassesGovernance(S3Call call, String key) {
     return call.header(BYPASS).orElse("").equalsIgnoreCase("true")
         && call.tryPermit(S3Action.BYPASS_GOVERNANCE_RETENTION, key, Optional.empty());
@@ -136,6 +137,7 @@ public final class Locks {
             .configure(
                 call.bucket(),
                 settings -> {
+                  // `replaces` means that versioning is off or suspended.
                   if (settings.replaces()) {
                     throw S3Error.INVALID_BUCKET_STATE.exception(
                         "Object lock needs versioning to be enabled");

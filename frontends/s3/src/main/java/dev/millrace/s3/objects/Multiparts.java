@@ -35,7 +35,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// The handlers for multipart uploads.
+/// The handlers for S3 multipart uploads. A client starts an upload with [#create], and sends
+/// numbered parts with [#putPart] or [#copyPart]. It then calls [#complete] with the list of parts
+/// to join into an object, or gives up with [#abort].
 public final class Multiparts {
   /// Each part but the last must have at least this size.
   private static final long MIN_PART_BYTES = 5 * ByteUnits.MIB;
@@ -44,6 +46,7 @@ public final class Multiparts {
 
   public static void create(S3Call call) {
     ObjectStore.NewObject requested = NewObjects.of(call);
+    // An upload's checksum is a placeholder, which records only the algorithm and the type.
     Optional<Checksum> kind = Checksums.requestedForUpload(call);
     Conditions.checkAtStart(call);
     MultipartUpload upload =
@@ -98,6 +101,8 @@ public final class Multiparts {
     return withUpload(call, work, Optional::empty);
   }
 
+  /// Returns the request's customer-provided key (SSE-C), after checking that it is the upload's.
+  /// Also adds the encryption headers to the response.
   private static Optional<Bytes> verifiedCustomerKey(S3Call call, MultipartUpload upload) {
     Optional<Bytes> key =
         Encryptions.requireMatchingCustomerKey(
@@ -128,7 +133,9 @@ public final class Multiparts {
     call.respond(200);
   }
 
-  /// Copies data into a part. The bytes are rewritten, because each upload has its own data key.
+  /// Copies an existing object, or a range of it, into a part. The part can't share the source's
+  /// stored data, because each upload is encrypted with its own key. The bytes are read and written
+  /// again.
   public static void copyPart(S3Call call) {
     int number = Parameters.partNumber(call.parameter("partNumber").orElse(""));
     CopySourceVersion source = CopySourceVersion.of(call);
@@ -242,6 +249,8 @@ public final class Multiparts {
     return etag;
   }
 
+  /// Computes S3's ETag for a multipart object: the MD5 of the parts' MD5s, followed by `-` and the
+  /// number of parts.
   private static String etag(NavigableMap<Integer, XmlElement> listed) {
     Hasher md5 = Hasher.digest("MD5");
     for (XmlElement part : listed.values()) {
@@ -251,6 +260,11 @@ public final class Multiparts {
     return Text.hex(md5.finish()) + "-" + listed.size();
   }
 
+  /// Checks the stored parts against the client's list and S3's size limits, and returns the ETag
+  /// and checksum of the joined object.
+  ///
+  /// @param listed the `Part` elements of the request, by part number
+  /// @param parts the stored parts with those numbers. A part that was never uploaded is missing
   private static MultipartUpload.Whole validateParts(
       S3Call call,
       MultipartUpload upload,
@@ -283,6 +297,8 @@ public final class Multiparts {
     return new MultipartUpload.Whole(etag(listed), checksum(call, upload, parts));
   }
 
+  /// Whether a stored part has the ETag that the client lists for it, and also the checksum if the
+  /// client lists one, in an element such as `ChecksumCRC32`.
   private static boolean matches(MultipartUpload.Part part, XmlElement listed) {
     return part.etag().equals(etag(listed))
         && listed.children().stream()

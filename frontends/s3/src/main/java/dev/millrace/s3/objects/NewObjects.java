@@ -90,6 +90,7 @@ public final class NewObjects {
     }
   }
 
+  /// Fails unless the caller may also perform `action` on the request's key.
   static void permit(S3Call call, S3Action action) {
     call.permit(action, call.bucket(), call.key().value(), Optional.empty());
   }

@@ -31,9 +31,10 @@ public final class ObjectReads {
 
   private ObjectReads() {}
 
-  /// The part of a version to send.
+  /// The bytes of a version to send.
   ///
-  /// @param checksum the checksum of the selected bytes
+  /// @param range the range to send with status 206, or empty to send everything with status 200
+  /// @param checksum the checksum of the selected bytes, if one is stored for exactly those bytes
   private record Selection(Optional<ByteRange> range, Optional<Checksum> checksum) {}
 
   /// Handles `GetObject` and `HeadObject`.
@@ -110,6 +111,8 @@ public final class ObjectReads {
     }
   }
 
+  /// Selects the bytes that the `Range` header asks for. If `If-Range` doesn't match the ETag, the
+  /// whole object is selected instead.
   private static Selection range(S3Call call, ObjectInfo info) {
     boolean ifRangeMatches =
         call.header("if-range").map(Versions.quoted(info.etag())::equals).orElse(true);
@@ -118,6 +121,9 @@ public final class ObjectReads {
     return new Selection(range, range.isEmpty() ? info.details().checksum() : Optional.empty());
   }
 
+  /// Selects the bytes of the part that `partNumber` asks for, and adds the number of parts to
+  /// `headers`. An object that wasn't uploaded in parts counts as a single part. An empty object is
+  /// sent without a range, because a range can't be empty.
   private static Selection part(S3Call call, ObjectInfo info, Map<String, String> headers) {
     if (call.header("range").isPresent()) {
       throw S3Error.INVALID_REQUEST.exception("A request can't have both Range and partNumber");
@@ -166,6 +172,7 @@ public final class ObjectReads {
           if (HeaderText.valid(NewObjects.METADATA + name, value)) {
             headers.put(NewObjects.METADATA + name, UriCoding.toHeaderValue(value));
           } else {
+            // As in S3, this header counts the metadata entries that can't be sent as headers.
             headers.merge(
                 "x-amz-missing-meta",
                 "1",

@@ -63,12 +63,16 @@ public final class ObjectWrites {
     call.respond(xml.add("ChecksumType", stored.details().checksum().map(Checksums::type)));
   }
 
+  /// Returns the properties of the copy. Its metadata and tags come from the source, unless the
+  /// corresponding directive header says `REPLACE`. Its encryption, lock and ACL always come from
+  /// the request.
   private static ObjectStore.NewObject copyOf(S3Call call, ObjectInfo source) {
     ObjectStore.NewObject requested = NewObjects.of(call);
     ObjectDetails details = requested.details();
     boolean newMetadata = replaces(call, "x-amz-metadata-directive");
     boolean newTags = replaces(call, "x-amz-tagging-directive");
-    // No object has annotations, so both values mean the same. The AWS CLI sends EXCLUDE.
+    // Millrace doesn't store S3 object annotations, so copying and excluding them have the same
+    // effect. The AWS CLI sends EXCLUDE.
     if (!call.header("x-amz-object-annotation-directive").orElse("COPY").matches("COPY|EXCLUDE")) {
       throw S3Error.INVALID_ARGUMENT.exception(
           "x-amz-object-annotation-directive must be COPY or EXCLUDE");
@@ -81,6 +85,8 @@ public final class ObjectWrites {
             || !details.encryption().equals(Encryption.NONE)
             || call.header("x-amz-storage-class").isPresent()
             || call.header(Checksums.ALGORITHM).isPresent();
+    // Copying an object onto itself without any change is an error. It is allowed with a source
+    // version id, because that is how a client restores an older version.
     if (!changesProperties
         && source.bucket().equals(requested.bucket())
         && source.key().equals(requested.key())

@@ -37,6 +37,8 @@ public final class Versions {
     return nullVersion ? NULL : id.toString();
   }
 
+  /// Returns the version id that S3 clients see. A version that was imported from another kind of
+  /// server keeps the id that it had there.
   static String text(VersionInfo version) {
     return version
         .origin()

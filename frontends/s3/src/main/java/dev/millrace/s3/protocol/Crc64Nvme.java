@@ -11,7 +11,8 @@ final class Crc64Nvme implements Checksum {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /// Eight tables of 256 entries. Table `n` is for a byte that is followed by `n` more bytes.
+  /// Eight tables of 256 entries. `TABLES[n * 256 + b]` is what the byte `b` contributes to the CRC
+  /// when `n` more bytes follow it. XORing one entry from each table thus processes eight bytes.
   private static final long[] TABLES = tables();
 
   private long state = -1;
@@ -19,6 +20,7 @@ final class Crc64Nvme implements Checksum {
   private static long[] tables() {
     long[] tables = new long[8 * 256];
     for (int i = 0; i < tables.length; i++) {
+      // Each entry is the same byte's entry in the previous table, advanced by eight more bits.
       long crc = i < 256 ? i : tables[i - 256];
       for (int bit = 0; bit < Byte.SIZE; bit++) {
         crc = (crc >>> 1) ^ (-(crc & 1) & REFLECTED_POLYNOMIAL);

@@ -33,7 +33,8 @@ public record S3Request(
     Map<String, String> parameters,
     Map<String, String> headers) {
 
-  /// The one parameter that a request to a bucket may repeat. See [#values].
+  /// The one parameter that may be repeated, and only in a request to a bucket. Its values are
+  /// stored in `parameters` joined by line feeds, and [#values] splits them again.
   public static final String EVENTS = "events";
 
   /// Decodes a request whose bucket is named in the path (path style) or in the host name
@@ -66,6 +67,9 @@ public record S3Request(
         headers);
   }
 
+  /// Returns the bucket that the host name selects, or an empty string for a path-style request.
+  /// The longest matching domain wins: with the domains `example.com` and `s3.example.com`, the
+  /// host `photos.s3.example.com` selects `photos`, and `s3.example.com` selects no bucket.
   private static String bucketOfHost(String authority, List<String> domains) {
     int colon = authority.lastIndexOf(':');
     String host = (colon < 0 ? authority : authority.substring(0, colon)).toLowerCase(Locale.ROOT);
@@ -155,6 +159,7 @@ public record S3Request(
   }
 
   public static ObjectKey objectKey(String key) {
+    // A `char` takes at most three bytes in UTF-8, so a short key needn't be encoded to check it.
     if (key.length() > Limits.KEY_BYTES / 3 && key.getBytes(UTF_8).length > Limits.KEY_BYTES) {
       throw S3Error.KEY_TOO_LONG.exception();
     }

@@ -19,15 +19,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Implements `AssumeRole`, `AssumeRoleWithWebIdentity` and `GetCallerIdentity`. There are no
-/// roles: a temporary key has an account's current permissions, restricted by the policy in the
-/// request. Thread-safe.
+/// Implements the AWS Security Token Service (STS), which issues temporary access keys. It supports
+/// `AssumeRole`, `AssumeRoleWithWebIdentity` and `GetCallerIdentity`. Millrace has no roles: a
+/// temporary key has an account's current permissions, restricted by the policy in the request.
+/// Thread-safe.
 public final class Sts {
   private static final String NAMESPACE = "https://sts.amazonaws.com/doc/2011-06-15/";
   private static final String ASSUME_ROLE = "AssumeRole";
   private static final String WITH_WEB_IDENTITY = "AssumeRoleWithWebIdentity";
   private static final String CALLER_IDENTITY = "GetCallerIdentity";
+
+  /// A placeholder for the AWS account id, which responses must contain.
   private static final String ACCOUNT = "000000000000";
+
   private static final int BODY_BYTES = 64 << 10;
   private static final int MIN_SECONDS = 900;
   private static final int MAX_SECONDS = 43_200;

@@ -54,6 +54,10 @@ public sealed interface Packet {
   /// tasks.
   record Status(Optional<String> pause) implements Packet {}
 
+  /// The volunteer's request for bytes of a task's input.
+  ///
+  /// @param segment an index into the `segments` of the [Task]
+  /// @param position the offset within that segment
   record Read(long attempt, int segment, long position, int length) implements OfTask {}
 
   /// Output of a task.
@@ -61,6 +65,9 @@ public sealed interface Packet {
   /// @param file if present, the name of a new output file that starts with this data
   record Output(long attempt, Optional<String> file, byte[] data) implements OfTask {}
 
+  /// The volunteer's report that a task has succeeded.
+  ///
+  /// @param state what the job needs from this task to combine the results of all tasks
   record Result(long attempt, byte[] state, Map<String, Long> counters) implements OfTask {}
 
   record Failed(long attempt, String message) implements OfTask {}
@@ -73,6 +80,7 @@ public sealed interface Packet {
 
   /// Asks the volunteer to run a program on one piece of a job's input.
   ///
+  /// @param attempt numbers the tasks of this connection, from 1
   /// @param task the task's number within the job
   /// @param inputs the number of inputs that the job has
   /// @param library the fingerprint of the gateway's compression library, if the task uses one

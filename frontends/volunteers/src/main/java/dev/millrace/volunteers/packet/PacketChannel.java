@@ -56,9 +56,13 @@ public final class PacketChannel implements TextSocket.Listener {
   @GuardedBy("this")
   private final Deque<String> backlog = new ArrayDeque<>();
 
+  /// Each write is chained to this future, so writes happen one at a time and in order. The first
+  /// one waits for the socket to open.
   @GuardedBy("this")
   private CompletableFuture<?> lastWrite = socket;
 
+  /// The id of the last packet that the peer has acknowledged. Ids count from 1, and continue
+  /// through `unacknowledged` and then `backlog`.
   @GuardedBy("this")
   private long acknowledged;
 
@@ -158,6 +162,8 @@ public final class PacketChannel implements TextSocket.Listener {
         || (waiting && now - waitingNanos >= SILENCE_NANOS)) {
       closed("the peer is silent");
     } else if (waiting && now - resendNanos >= 0 && unwrittenChars.get() == 0 && !ended.isDone()) {
+      // The acknowledgement is overdue, and the socket has accepted all earlier writes, so this
+      // doesn't queue copies behind packets that haven't left yet.
       resendNanos = now + RESEND_NANOS;
       for (String text : unacknowledged) {
         write(text);

@@ -80,6 +80,8 @@ final class PacketCodec {
     return "{\"type\":\"" + type + "\",\"id\":" + id;
   }
 
+  /// Merges the envelope and the JSON object for `fields` into one object, by putting the
+  /// envelope's text in place of that object's opening brace.
   private static String write(String type, long id, Object fields) {
     byte[] json = RecordJson.bytes(fields);
     String head = head(type, id) + (json.length > "{}".length() ? "," : "");

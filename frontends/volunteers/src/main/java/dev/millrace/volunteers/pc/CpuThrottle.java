@@ -6,7 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /// Limits the whole process's CPU time to a number of cores when no cgroup does. It is a token
-/// bucket: tasks wait while the process has used more than it has earned. Thread-safe.
+/// bucket: with a limit of 1.5 cores, the process earns 1.5 seconds of CPU time per second, and
+/// tasks wait while it has used more than it has earned. Thread-safe.
 final class CpuThrottle {
   /// The minimum time between two measurements.
   private static final long MEASURE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

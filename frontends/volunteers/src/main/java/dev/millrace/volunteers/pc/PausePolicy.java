@@ -28,6 +28,8 @@ final class PausePolicy {
   private long windowStartNanos;
   private long inUseUntilNanos;
   private long lowMemoryUntilNanos;
+
+  /// False until the first `LOAD_NANOS` have passed, or if the system doesn't report its CPU time.
   private boolean loadKnown;
 
   PausePolicy(VolunteerLimits limits, Usage first, long now) {
@@ -42,7 +44,9 @@ final class PausePolicy {
   Optional<String> step(Usage usage, long now) {
     if (now - windowStartNanos >= LOAD_NANOS) {
       long otherProgramsCpuNanos =
-          usage.allCpuNanos() - windowStartUsage.allCpuNanos() - (usage.ownCpuNanos() - windowStartUsage.ownCpuNanos());
+          usage.allCpuNanos()
+              - windowStartUsage.allCpuNanos()
+              - (usage.ownCpuNanos() - windowStartUsage.ownCpuNanos());
       if (otherProgramsCpuNanos > IDLE_CORES * (now - windowStartNanos)) {
         inUseUntilNanos = now + QUIET_NANOS;
       }

@@ -17,6 +17,8 @@ import java.util.Optional;
 /// Implements the input and output of a task on a volunteer's PC as requests to the gateway. The
 /// gateway responds in order, and at most [Packet#CREDIT] requests are outstanding. Only the task's
 /// thread may use this object.
+///
+/// A task's input is called a piece, and consists of segments, which are byte ranges of files.
 final class RemoteStreams {
   /// A read never crosses a multiple of this many bytes in the input file, just as on the cluster's
   /// own workers.
@@ -25,8 +27,14 @@ final class RemoteStreams {
   private final long attempt;
   private final VolunteerTask task;
   private final List<Segment> segments;
+
+  /// Output that hasn't been sent to the gateway yet.
   private final ByteBuffer unsent = ByteBuffer.allocate(Packet.DATA_BYTES);
+
+  /// The name of the output file that begins with the bytes in `unsent`, if one does.
   private Optional<String> unsentFile = Optional.empty();
+
+  /// The number of requests, both reads and outputs, whose responses haven't been taken yet.
   private int pending;
 
   RemoteStreams(Packet.Task order, VolunteerTask task) {
@@ -61,6 +69,8 @@ final class RemoteStreams {
 
       @Override
       public int readInput(Segment segment, long position, byte[] target, int offset, int length) {
+        // Here `position` is an offset in the whole file, but the gateway serves only the segment.
+        // If the segment is the whole file, reading past its end just gives a short read.
         long within = position - segment.offset();
         if (!(split instanceof Split.WholeFile)
             && (within < 0 || within + length > segment.lengthBytes())) {
@@ -73,6 +83,8 @@ final class RemoteStreams {
     };
   }
 
+  /// Fills `target` from the gateway, keeping as many reads in flight as the credit allows.
+  /// Responses to earlier `Output` packets may arrive first, and are skipped.
   private void fetch(int segment, long position, ByteBuffer target) {
     int length = target.remaining();
     for (int asked = 0; target.hasRemaining(); ) {

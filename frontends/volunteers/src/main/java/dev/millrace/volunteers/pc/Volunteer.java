@@ -130,6 +130,9 @@ public final class Volunteer {
               + (hasCgroupLimit
                   ? ", enforced by a cgroup"
                   : ", enforced by monitoring and pausing"));
+      // Try the known gateways in turn, with exponential backoff. `retryMillis` is doubled before
+      // the wait, so it is halved again here. The wait is divided among the gateways, so that a
+      // round through all of them takes about as long as a retry with a single gateway.
       do {
         runConnection(parts, hasCgroupLimit);
         gateways.add(gateways.remove());
@@ -173,6 +176,7 @@ public final class Volunteer {
   private void step(GatewayConnection connection) {
     Optional<String> pause = checkPauseReason();
     connection.step(pause);
+    // The connection has no name until the gateway has accepted the volunteer.
     if (connection.name().isEmpty()) {
       return;
     }

@@ -32,7 +32,9 @@ public final class ChartReader {
   /// used.
   private static final int VIEW_BLOCKS = 4;
 
+  /// Replaces `VIEW_BLOCKS` for a packed level, whose blocks are all fetched with a single read.
   private static final int PACKED_VIEW_BLOCKS = 15;
+
   private static final int MAX_PACKED_READ_BYTES = 4 << 20;
 
   /// The number of columns reserved for the two ends of the range, and for one column before and
@@ -41,6 +43,9 @@ public final class ChartReader {
 
   private record Level(long widthMicros, List<Link> pages, boolean packed) {}
 
+  /// A sample, for which `min` and `max` are both its value, or the extremes over an interval.
+  ///
+  /// @param gap whether a gap in the series begins here
   private record Entry(long micros, float min, float max, boolean gap) {}
 
   private final Source source;
@@ -85,6 +90,7 @@ public final class ChartReader {
     try {
       for (Link page : covering(levels.getFirst().pages, start, Long.MAX_VALUE)) {
         for (Link block : covering(links(page), start, Long.MAX_VALUE)) {
+          // Blocks must advance through the file, so a crafted file can't have one read repeatedly.
           require(block.offset() >= offset);
           offset = block.offset() + block.length();
           for (Entry entry : entries(List.of(block), levels.getFirst(), start, Long.MAX_VALUE)) {
@@ -118,16 +124,22 @@ public final class ChartReader {
       index++;
     }
     for (Level level : levels.subList(index, levels.size())) {
+      // Round the column width up to a whole number of this level's intervals, and extend the range
+      // to whole columns. For example, at a level of 4 s, columns of at least 10 s become 12 s
+      // wide, and the range from 30 s to 100 s becomes 24 s to 108 s.
       long unit = Math.max(1, level.widthMicros);
       long width = Math.ceilDiv(minColumnMicros, unit) * unit;
       long start = from - Math.floorMod(from, width);
       long end = to - Math.floorMod(to, width) + width;
       List<Link> pages = covering(level.pages, start, end);
+      // A few blocks span at most two pages, and `covering` adds one after the range. With more
+      // pages, this level is too fine, which is known without reading them.
       if (pages.size() > 3) {
         continue;
       }
       List<Link> links = new ArrayList<>();
       for (Link page : pages) {
+        // Stop reading pages once a block that begins after the range is known.
         if (!links.isEmpty() && links.getLast().firstMicros() >= end) {
           break;
         }
@@ -137,6 +149,7 @@ public final class ChartReader {
       if (blocks.stream().filter(block -> block.firstMicros() < end).count()
           <= (level.packed ? PACKED_VIEW_BLOCKS : VIEW_BLOCKS)) {
         List<Entry> entries = entries(blocks, level, start, end);
+        // Show the samples themselves if each can have its own column.
         return level.widthMicros == 0 && entries.size() <= columns
             ? toView(0, entries)
             : toView(width, mergeIntoColumns(entries, width));
@@ -181,12 +194,14 @@ public final class ChartReader {
       micros = block.firstMicros();
       long step = 0;
       for (ByteBuffer bytes = read(block); bytes.hasRemaining(); ) {
+        // Times are delta-of-delta encoded: the varint is the change in the time between entries.
         step += readZigzagVarint(bytes);
         require(step >= 0 && micros + step >= micros);
         micros += step;
         boolean gap = aggregated && bytes.get() != 0;
         float min = bytes.getFloat();
         float max = aggregated ? bytes.getFloat() : min;
+        // Of the entries before the range, keep only the last.
         if (micros < start) {
           entries.clear();
         }
@@ -211,6 +226,8 @@ public final class ChartReader {
       PackedBlock.read(
           bytes.position((int) (block.offset() - first)),
           (seconds, value) -> {
+            // Keep the samples in the range and the nearest one on each side, and never let the
+            // time go backwards.
             long last = entries.isEmpty() ? Long.MIN_VALUE : entries.getLast().micros;
             long micros = Math.max(last, ChartWriter.micros(seconds));
             if (micros < start) {
@@ -240,6 +257,9 @@ public final class ChartReader {
     return columns;
   }
 
+  /// Reads the directory, which lists the levels and their pages. The file ends with the directory,
+  /// its length (4 bytes) and a magic number (8 bytes). A second read is needed only if the
+  /// directory doesn't fit into the last `TAIL_BYTES`.
   private ByteBuffer directory() {
     long size = source.sizeBytes();
     require(size >= FOOTER_BYTES);
@@ -262,6 +282,8 @@ public final class ChartReader {
       require(i == 0 ? width == 0 : width > 0 && width <= ChartWriter.MAX_MICROS);
       levels.add(new Level(width, pages(bytes), false));
     }
+    // A packed level follows the counted ones, where older releases don't read it. The first two
+    // levels are then only placeholders for those releases, and the packed level replaces both.
     if (bytes.hasRemaining()) {
       require(count > 2 && bytes.getLong() == 0);
       levels.removeFirst();

@@ -41,6 +41,7 @@ public final class ChartWriter {
   /// The width of the finest aggregated level, in sampling intervals, if the series is not packed.
   private static final int FIRST_FACTOR = 8;
 
+  /// The same for a packed series.
   private static final int FIRST_PACKED_FACTOR = 64;
 
   /// How many times wider each aggregated level is than the previous one.
@@ -49,6 +50,7 @@ public final class ChartWriter {
   /// A series is packed if it fills its first block with at most this many evenly spaced runs.
   private static final int MAX_RUNS = 256;
 
+  /// A level with at most this many entries needs no coarser level above it.
   private static final int MAX_TOP_LEVEL_ENTRIES = 256;
 
   private final String file;
@@ -179,7 +181,8 @@ public final class ChartWriter {
     directory.write(bytes(pages));
   }
 
-  /// Returns the report entry for the data written so far, with no person or limits set.
+  /// Returns the entry that lists this chart in an analysis report, with the time range of the data
+  /// written so far. Its person and limits are left empty.
   public Report.Chart describe(String channel, String unit) {
     double from = micros(samples == null ? times[0] : firstSeconds) / 1e6;
     double to = Math.max(from, micros(lastSeconds) / 1e6);
@@ -231,12 +234,22 @@ public final class ChartWriter {
   }
 
   /// Writes the entries of one level, and aggregates them into the entries of the next coarser
-  /// level.
+  /// level, the level *above*. The `aggregate` fields accumulate the minimum and maximum for the
+  /// current interval of the level above. When an entry falls beyond that interval, the aggregate
+  /// is appended to the level above, which does the same in turn.
   private final class Level {
+    /// The time that each entry covers, or 0 for the level that holds the samples.
     final long widthMicros;
+
     final List<Link> pages = new ArrayList<>();
+
+    /// The links to the blocks that have been written since the last page.
     private final List<Link> blocks = new ArrayList<>();
+
+    /// The block being filled. Its first `length` bytes are in use, and its first entry has the
+    /// time `blockMicros`.
     private byte[] block = new byte[BLOCK_BYTES / 32];
+
     private int length;
     private long blockMicros;
     private long previousMicros;
@@ -265,6 +278,8 @@ public final class ChartWriter {
         previousMicros = micros;
         previousStep = 0;
       }
+      // Store the time as the change in the step between entries, as a zigzag varint. The times 10,
+      // 12, 14 and 17 have the steps 0, 2, 2 and 3, and are stored as 0, 2, 0 and 1.
       long change = micros - previousMicros - previousStep;
       previousStep += change;
       previousMicros = micros;
@@ -273,6 +288,7 @@ public final class ChartWriter {
         block[at++] = (byte) (zigzag | 0x80);
       }
       block[at++] = (byte) zigzag;
+      // An aggregated entry has a gap flag, a minimum and a maximum. A sample has only one value.
       if (widthMicros > 0) {
         block[at] = (byte) (gap ? 1 : 0);
         at = put(at + 1, min);
@@ -282,12 +298,15 @@ public final class ChartWriter {
       aggregate(min, max, gap, 1);
     }
 
-    /// Writes the buffered samples as one packed block.
+    /// Writes the buffered samples as one packed block, and aggregates them for the level above.
     void pack() throws IOException {
       double lowest = Double.POSITIVE_INFINITY;
       double highest = Double.NEGATIVE_INFINITY;
       for (int from = 0; from < buffered; ) {
         advanceTo(micros(times[from]));
+        // Take a batch of samples that all fall into the current interval of the level above: guess
+        // the usual number, and drop those beyond the interval's end. Times are rounded to whole
+        // microseconds, so the end is half a microsecond earlier.
         double endSeconds = (aggregateEndMicros - 0.5) / 1e6;
         int end = Math.min(buffered, from + FIRST_PACKED_FACTOR);
         while (end > from + 1 && times[end - 1] >= endSeconds) {
@@ -302,6 +321,7 @@ public final class ChartWriter {
           max = value > max ? value : max;
           gap |= Double.isNaN(value);
         }
+        // If all values in the batch are NaN, `min` is still greater than `max`.
         aggregate(
             min <= max ? toStoredFloat(min) : Float.NaN,
             min <= max ? toStoredFloat(max) : Float.NaN,
@@ -315,6 +335,8 @@ public final class ChartWriter {
       addBlock(store(micros(times[0]), bytes, bytes.length));
     }
 
+    /// If `micros` is beyond the current aggregate's interval, passes that aggregate to the level
+    /// above, and starts an empty one for the interval that contains `micros`.
     private void advanceTo(long micros) throws IOException {
       if (micros >= aggregateEndMicros) {
         appendAggregateToLevelAbove();
