@@ -43,7 +43,7 @@ final class JettyExchange implements Exchange {
   private final TrustedProxies proxies;
   private final String basePath;
   private final RequestRunner runner;
-  private final boolean drainsRequestBody;
+  private final boolean handlerWantsDrain;
   private final Map<String, String> newCookies = new HashMap<>();
   private @Nullable RequestOrigin origin;
   private @Nullable Query query;
@@ -64,7 +64,7 @@ final class JettyExchange implements Exchange {
       TrustedProxies proxies,
       RequestRunner runner,
       HttpHandler handler) {
-    this.drainsRequestBody = handler.drainsRequestBody();
+    this.handlerWantsDrain = handler.drainsRequestBody();
     this.basePath = handler.basePath();
     this.runner = runner;
     this.proxies = proxies;
@@ -412,7 +412,7 @@ final class JettyExchange implements Exchange {
   /// no body.
   private boolean drainsRequestBody() {
     HttpFields headers = request.getHeaders();
-    return (drainsRequestBody || headers.contains(HttpHeader.X_FORWARDED_FOR))
+    return (handlerWantsDrain || headers.contains(HttpHeader.X_FORWARDED_FOR))
         && (body != null || !headers.contains(HttpHeader.EXPECT));
   }
 

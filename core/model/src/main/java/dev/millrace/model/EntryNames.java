@@ -33,14 +33,14 @@ public enum EntryNames {
   public List<String> of(List<String> paths) {
     List<String> names = new ArrayList<>(paths.stream().map(this::safe).toList());
     List<String> sorted = names.stream().sorted().toList();
-    Set<String> unchanged = new HashSet<>(paths);
+    Set<String> originalPaths = new HashSet<>(paths);
     Set<String> taken = new HashSet<>();
     int number = 2;
     for (int i = 0; i < names.size(); i++) {
       String name = names.get(i);
       while (!name.endsWith("/")
           && (isFolder(name, sorted)
-              || (!name.equals(paths.get(i)) && unchanged.contains(name))
+              || (!name.equals(paths.get(i)) && originalPaths.contains(name))
               || !taken.add(name))) {
         name = names.get(i) + " (" + number++ + ")";
       }

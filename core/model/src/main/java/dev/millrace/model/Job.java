@@ -155,9 +155,9 @@ public record Job(
   }
 
   /// Returns a copy that has no result and lists the given permanently failed tasks.
-  public Job withFailures(List<TaskFailure> setAside) {
+  public Job withFailures(List<TaskFailure> failedTasks) {
     return with(
-        state, endedMillis, failure.map(text -> new ErrorMessage(text, errorInfo)), setAside);
+        state, endedMillis, failure.map(text -> new ErrorMessage(text, errorInfo)), failedTasks);
   }
 
   /// Returns a copy that records how much of the work volunteers did.
@@ -189,12 +189,12 @@ public record Job(
   /// Returns a copy that has ended without a result.
   ///
   /// @param end FAILED or CANCELLED
-  public Job stopped(JobState end, long atMillis, String why, List<TaskFailure> setAside) {
-    return stopped(end, atMillis, new ErrorMessage(why, Optional.empty()), setAside);
+  public Job stopped(JobState end, long atMillis, String why, List<TaskFailure> failedTasks) {
+    return stopped(end, atMillis, new ErrorMessage(why, Optional.empty()), failedTasks);
   }
 
-  public Job stopped(JobState end, long atMillis, ErrorMessage why, List<TaskFailure> setAside) {
-    return with(end, atMillis, Optional.of(why), setAside);
+  public Job stopped(JobState end, long atMillis, ErrorMessage why, List<TaskFailure> failedTasks) {
+    return with(end, atMillis, Optional.of(why), failedTasks);
   }
 
   /// Returns a copy without any [ErrorInfo], which is how jobs are stored until the store is
@@ -260,7 +260,7 @@ public record Job(
   }
 
   private Job with(
-      JobState now, long atMillis, Optional<ErrorMessage> why, List<TaskFailure> setAside) {
+      JobState now, long atMillis, Optional<ErrorMessage> why, List<TaskFailure> failedTasks) {
     return new Job(
         id,
         spec,
@@ -270,7 +270,7 @@ public record Job(
         sessionKey,
         Optional.empty(),
         why.map(ErrorMessage::text),
-        setAside,
+        failedTasks,
         provenance,
         Optional.empty(),
         why.flatMap(ErrorMessage::info));
