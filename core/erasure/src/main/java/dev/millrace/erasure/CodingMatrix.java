@@ -17,6 +17,7 @@ final class CodingMatrix {
     this.rows = rows;
   }
 
+  /// Returns the generator matrix, whose row r gives shard r as a combination of the data shards.
   static CodingMatrix generator(int data, int parity) {
     int[][] rows = new int[data + parity][data];
     for (int row = 0; row < data; row++) {
@@ -24,6 +25,8 @@ final class CodingMatrix {
     }
     for (int row = data; row < data + parity; row++) {
       for (int column = 0; column < data; column++) {
+        // The Cauchy entry 1 / (x + y), with x = row and y = column. Addition is XOR, and the sum
+        // is never 0 because row > column.
         rows[row][column] = GaloisField.inverse(row ^ column);
       }
     }
@@ -66,7 +69,9 @@ final class CodingMatrix {
     return new CodingMatrix(product);
   }
 
-  /// The inverse of an invertible square matrix, by Gauss-Jordan elimination.
+  /// The inverse of an invertible square matrix, by Gauss-Jordan elimination. The row operations
+  /// that turn `left`, a copy of this matrix, into the identity also turn `right` from the identity
+  /// into the inverse.
   CodingMatrix inverse() {
     int size = rows();
     Check.that(size == columns(), "%d rows by %d columns", size, columns());

@@ -60,6 +60,9 @@ public final class ReedSolomon {
     byte[][] outputs = {output};
     checkRange(inputs, 0, length);
     checkRange(outputs, 0, length);
+    // The generator's rows for `sources` map the data shards to the inputs, so their inverse maps
+    // the inputs back to the data shards. Multiplying row `wanted` by that inverse gives one row
+    // that computes the wanted shard directly from the inputs.
     Coding.of(generator.select(new int[] {wanted}).times(generator.select(sources).inverse()))
         .apply(inputs, outputs, 0, length);
   }

@@ -25,6 +25,7 @@ final class VectorCoding implements Coding {
   /// followed by one for the high four bits.
   private final byte[] tables;
 
+  /// Computes the last bytes of a range, which don't fill a whole vector.
   private final ScalarCoding tailCoding;
 
   /// Whether a vector register is wide enough to hold a lookup table.
@@ -48,6 +49,8 @@ final class VectorCoding implements Coding {
     return (row * columns + column) * 2 * LANES;
   }
 
+  /// Writes the two tables of the matrix entry `factor`, starting at index `at` of `tables`. If a
+  /// vector has more than 16 lanes, the 16 products are repeated to fill it.
   private void fill(int at, int factor) {
     for (int i = 0; i < LANES; i++) {
       int half = i % HALF_VALUES;
@@ -106,6 +109,10 @@ final class VectorCoding implements Coding {
 
   /// Multiplies a vector by one matrix entry. `deploy/jvm.sh` refers to this method by name to
   /// force its inlining.
+  ///
+  /// @param low the low four bits of each byte, which `selectFrom` uses as indexes into a table
+  /// @param high the high four bits of each byte, used in the same way
+  /// @param table the offset of the entry's two tables in `tables`
   private ByteVector product(ByteVector low, ByteVector high, int table) {
     ByteVector ofLow = low.selectFrom(ByteVector.fromArray(SPECIES, tables, table));
     ByteVector ofHigh = high.selectFrom(ByteVector.fromArray(SPECIES, tables, table + LANES));

@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
 /// The server side of a connection that has been upgraded to the [CallHandler] protocol. One
 /// virtual thread reads its calls and responds to them. Each call counts towards the server's
 /// request limit.
+///
+/// A call is the line `NAME LENGTH`, followed by that many bytes. Its response is the line `STATUS
+/// LENGTH`, followed by that many bytes.
 final class CallConnection extends AbstractConnection {
   private static final Logger LOG = LoggerFactory.getLogger(CallConnection.class);
   private static final int INPUT_BYTES = 4096;

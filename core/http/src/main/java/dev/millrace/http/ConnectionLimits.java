@@ -36,6 +36,7 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
   private final TrustedProxies proxies;
   private final Scheduler scheduler;
 
+  /// The client address of every open connection.
   @GuardedBy("this")
   private final Map<EndPoint, InetAddress> addresses = new HashMap<>();
 
@@ -85,6 +86,8 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
     int victimAddressCount = counts.isEmpty() || addresses.size() >= limits.connections() ? -1 : 0;
     for (EndPoint waiting : deadlineNanos.keySet()) {
       int count = counts.getOrDefault(addresses.get(waiting), 0);
+      // The oldest connection wins a tie, because it comes first. The new connection itself is a
+      // candidate only if its address exceeds its share.
       if (count > victimAddressCount && (count > 0 || !waiting.equals(socket))) {
         victim = waiting;
         victimAddressCount = count;
@@ -100,6 +103,8 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
     deadlineNanos.remove(socket);
   }
 
+  /// Called by Jetty when a request head has arrived. The connection then has a request in
+  /// progress, so it can't time out here or be evicted.
   @Override
   public synchronized Request customize(Request request, HttpFields.Mutable responseHeaders) {
     deadlineNanos.remove(socket(request));
@@ -111,6 +116,8 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
     awaitRequest(socket(request), limits.idle().multipliedBy(2));
   }
 
+  /// Sets the deadline for a socket's next request head. The time is stretched while this machine
+  /// is overloaded.
   private synchronized void awaitRequest(EndPoint socket, Duration within) {
     if (addresses.containsKey(socket)) {
       deadlineNanos.put(
@@ -127,6 +134,7 @@ final class ConnectionLimits implements HttpConfiguration.Customizer {
     }
   }
 
+  /// Schedules the next sweep, and returns the sockets whose deadlines have passed.
   private synchronized List<EndPoint> overdue() {
     sweepScheduled = false;
     scheduleSweep();

@@ -56,8 +56,9 @@ public interface Exchange {
   /// The path in its original, percent-encoded form, without [HttpHandler#basePath].
   String path();
 
-  /// Converts an address to the form that clients must use, by prefixing an absolute path with
-  /// [HttpHandler#basePath].
+  /// Converts a URL to the form that clients must use behind a reverse proxy, by prefixing an
+  /// absolute path with [HttpHandler#basePath]. For example, `/files` becomes `/millrace/files`.
+  /// Other URLs are returned unchanged.
   String external(String address);
 
   Query query();

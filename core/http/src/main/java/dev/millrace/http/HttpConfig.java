@@ -14,13 +14,13 @@ import javax.net.ssl.SSLContext;
 ///   unchanged, for frontends such as S3 whose paths contain object keys. Otherwise they are
 ///   rejected with 400
 /// @param localSocket an additional Unix-domain socket, for processes of the same user
-/// @param tls if present, the port accepts TLS as well as plain HTTP, and requests a client
+/// @param tls enables mutual TLS: the port accepts TLS as well as plain HTTP, and requests a client
 ///   certificate. An untrusted certificate fails the handshake, but a client may present none:
 ///   routes identify the client with [Exchange#peerCertificate]. The context determines the TLS
 ///   versions and how host names are checked
-/// @param https an alternative to `tls`: the port accepts HTTPS as well as plain HTTP, and requests
-///   no client certificate. The supplier is called for each TLS connection, and not before the
-///   first
+/// @param https enables ordinary HTTPS instead: the port accepts HTTPS as well as plain HTTP, and
+///   requests no client certificate. The supplier is called for each TLS connection, and not before
+///   the first. At most one of `tls` and `https` may be present
 public record HttpConfig(
     String bind,
     int port,

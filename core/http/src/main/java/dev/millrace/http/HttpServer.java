@@ -33,6 +33,8 @@ public final class HttpServer implements AutoCloseable {
   /// idle connection holds no buffer.
   private static final int INPUT_BUFFER_BYTES = (int) (256 * ByteUnits.KIB);
 
+  // Jetty's buffer pool has one bucket per buffer size, in steps of `POOL_STEP_BYTES` up to
+  // `POOLED_BUFFER_BYTES`. A bucket holds up to `BUCKET_ENTRIES` buffers.
   private static final int POOLED_BUFFER_BYTES = (int) (256 * ByteUnits.KIB);
   private static final int POOL_STEP_BYTES = (int) (4 * ByteUnits.KIB);
   private static final long POOL_MEMORY_BYTES = 16 * ByteUnits.MIB;
@@ -80,8 +82,8 @@ public final class HttpServer implements AutoCloseable {
     http.setRequestHeaderSize(limits.headerBytes());
     http.setInputBufferSize(INPUT_BUFFER_BYTES);
     http.setUriCompliance(config.rawPaths() ? UriCompliance.UNSAFE : UriCompliance.DEFAULT);
-    // Otherwise Jetty replaces a header value with a cached one that differs in case, which breaks
-    // signatures.
+    // `rawPaths` is set for S3, whose requests are signed. Jetty's header cache would otherwise
+    // replace a header value with a cached one that differs in case, which breaks the signature.
     http.setHeaderCacheCaseSensitive(config.rawPaths());
     if (config.rawPaths()) {
       // Disable the cache: every signed request has a different Authorization header, which would
@@ -127,6 +129,8 @@ public final class HttpServer implements AutoCloseable {
     return running;
   }
 
+  /// Returns the factory that recognises TLS from a connection's first bytes, so that one port can
+  /// serve both TLS and plain HTTP. The result is empty if the server has no TLS.
   private static Optional<ConnectionFactory> tlsDetector(
       HttpConfig config, HttpConnectionFactory inner) {
     return config
@@ -200,6 +204,7 @@ public final class HttpServer implements AutoCloseable {
   }
 
   private synchronized void dropRemoteClients() {
+    // Network access may have been enabled again during the grace period.
     if (bind.equals(connector.getHost())) {
       connector.closeRemoteConnections();
     }

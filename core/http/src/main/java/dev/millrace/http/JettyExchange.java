@@ -307,6 +307,8 @@ final class JettyExchange implements Exchange {
   @Override
   public void respond(Response reply) {
     begin(reply.status(), reply.headers());
+    // Discard as much of the request body as has arrived, and note whether more is to come. If the
+    // rest will be drained, it must stay readable, which Jetty's own method doesn't allow.
     hasUnreadBody =
         announcesBody()
             && !(drainsRequestBody()
@@ -378,6 +380,8 @@ final class JettyExchange implements Exchange {
         new CallConnection(endPoint(), runner, limits, limitBytes, handler));
   }
 
+  /// Sets the response's status and headers. They replace those of an earlier response that failed
+  /// before anything was sent.
   private void begin(int status, Map<String, String> headers) {
     if (interimResponseFailed) {
       throw receiverGone(new IOException("the caller has closed the connection"));
@@ -412,11 +416,13 @@ final class JettyExchange implements Exchange {
   /// no body.
   private boolean drainsRequestBody() {
     HttpFields headers = request.getHeaders();
+    // Jetty sends `100 Continue` once the handler starts to read the body, which sets `body`.
     return (handlerWantsDrain || headers.contains(HttpHeader.X_FORWARDED_FOR))
         && (body != null || !headers.contains(HttpHeader.EXPECT));
   }
 
-  /// Prepares the connection for the next request, or for its end.
+  /// Called after the response. It either drains the rest of the request body before the connection
+  /// closes, or restores the normal idle timeout, which `body()` replaced.
   void end() {
     if (hasUnreadBody && drainsRequestBody() && bodyFailure().isEmpty()) {
       LingeringClose.discardRest(request);

@@ -26,7 +26,8 @@ import org.eclipse.jetty.websocket.core.server.WebSocketNegotiator;
 import org.jspecify.annotations.Nullable;
 
 /// The server side of a WebSocket. It doesn't offer compression, so a message is never larger than
-/// its size on the wire.
+/// its size on the wire. Jetty delivers one frame for each call of `demand()`, so nothing more is
+/// read until the previous frame has been handled.
 final class JettySocket implements FrameHandler, TextSocket {
   private static final int READ_BYTES = (int) (32 * ByteUnits.KIB);
 

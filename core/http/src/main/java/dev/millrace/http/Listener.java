@@ -32,6 +32,7 @@ final class Listener extends ServerConnector {
   /// Held while the listening socket is replaced, so that the acceptor waits for the new one.
   private final Object rebinding = new Object();
 
+  /// Whether there is no listening socket, because a [#rebind] is in progress or has failed.
   @GuardedBy("rebinding")
   private boolean unbound;
 

@@ -43,6 +43,8 @@ final class RequestBody extends BlockInput {
     }
     waitedNanos += Clock.system().nanoTime() - start;
     received += Math.max(count, 0);
+    // The sender must have averaged the minimum rate over the waiting time beyond the grace period.
+    // The end of the body (a negative count) is never rejected.
     long chargedNanos = waitedNanos - limits.bodyGrace().toNanos();
     if (count >= 0
         && chargedNanos > 0

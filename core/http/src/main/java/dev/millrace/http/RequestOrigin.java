@@ -32,12 +32,16 @@ record RequestOrigin(String address, boolean secure, boolean confidential) {
     InetAddress peer = remote.getAddress();
     HttpFields headers = request.getHeaders();
     boolean forwarded = SET_BY_PROXIES.stream().anyMatch(headers::contains);
+    // Only a trusted proxy's headers are believed. The request then counts as secure only if every
+    // proxy on the way reports HTTPS.
     if (forwarded && proxies.contains(peer)) {
       List<String> schemes = entries(headers, PROTO);
       boolean secure = !schemes.isEmpty() && schemes.stream().allMatch("https"::equalsIgnoreCase);
       return new RequestOrigin(
           proxies.client(peer, entries(headers, FOR)).getHostAddress(), secure, secure);
     }
+    // A forwarded request from loopback isn't confidential, because a proxy on this machine may
+    // have received it unencrypted from elsewhere.
     boolean secure = connection.isSecure();
     return new RequestOrigin(
         peer.getHostAddress(), secure, secure || (peer.isLoopbackAddress() && !forwarded));

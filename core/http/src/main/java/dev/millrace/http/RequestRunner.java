@@ -43,10 +43,12 @@ final class RequestRunner extends Handler.Abstract {
   private final RequestObserver observer;
   private final DirectBufferPool buffers = new DirectBufferPool();
   private final ConnectionLimits connections;
+
+  /// One permit per running request. There are `reserve` more than the configured limit.
   private final Semaphore permits;
 
-  /// Extra permits for clients with few requests, so that one client with slow requests can't lock
-  /// out the others.
+  /// The number of extra permits for clients with few requests, so that one client with slow
+  /// requests can't lock out the others.
   private final int reserve;
 
   private final Map<String, Integer> countByClient = new ConcurrentHashMap<>();
@@ -107,6 +109,9 @@ final class RequestRunner extends Handler.Abstract {
     return true;
   }
 
+  /// Runs a request, or responds with BUSY if too many are running.
+  ///
+  /// @return the reason why the connection must be aborted, or null if a response was sent
   private @Nullable Throwable runIfAllowed(JettyExchange exchange) {
     String client = exchange.clientAddress();
     boolean allowed = tryBegin(countByClient.merge(client, 1, Integer::sum) <= FEW_REQUESTS);
@@ -225,6 +230,9 @@ final class RequestRunner extends Handler.Abstract {
         ErrorStatus.of(failure.code()), failure.code(), String.valueOf(failure.getMessage()));
   }
 
+  /// Sends an error response, unless another response has already started.
+  ///
+  /// @return the reason why the connection must be aborted, or null if the response was sent
   private @Nullable Throwable sendError(JettyExchange exchange, MillraceException failure) {
     if (exchange.committed()) {
       LOG.debug("event=answer-broken path={}", pathForLog(exchange), failure);
@@ -287,6 +295,7 @@ final class RequestRunner extends Handler.Abstract {
     stopping = true;
     long deadline = Clock.system().nanoTime() + limits.stop().toNanos();
     try {
+      // All permits are available only when no request is running.
       boolean idle =
           permits.tryAcquire(
               limits.concurrentRequests() + reserve,

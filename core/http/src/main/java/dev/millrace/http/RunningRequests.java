@@ -4,9 +4,9 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Tracks the threads that are running requests, so that a thread is interrupted only while it runs
-/// one. Jetty also uses these threads for its selector, which it treats as closed after an
-/// interrupt. Thread-safe.
+/// Tracks the threads that are running requests, so that a stopping server can interrupt them. A
+/// thread must be interrupted only while it runs a request, because Jetty also uses these threads
+/// for its selector, and treats the selector as closed after an interrupt. Thread-safe.
 final class RunningRequests {
   @GuardedBy("this")
   private final Set<Thread> threads = new HashSet<>();

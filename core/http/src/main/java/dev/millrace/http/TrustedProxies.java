@@ -22,6 +22,8 @@ public record TrustedProxies(List<Network> networks) {
     boolean contains(InetAddress other) {
       byte[] networkBytes = address.getAddress();
       byte[] otherBytes = other.getAddress();
+      // The XOR has a 1 wherever the addresses differ. They share the prefix if all those bits lie
+      // after it: for `10.0.0.0/24`, within the last 8 bits.
       return networkBytes.length == otherBytes.length
           && new BigInteger(1, networkBytes).xor(new BigInteger(1, otherBytes)).bitLength()
               <= networkBytes.length * Byte.SIZE - bits;
@@ -67,6 +69,7 @@ public record TrustedProxies(List<Network> networks) {
       if (!contains(client)) {
         break;
       }
+      // Strip any port, as in `10.0.0.5:4711` or `[::1]:4711`.
       Optional<InetAddress> caller =
           Hosts.literal(entry.replaceFirst("^(\\[.*]|[\\d.]+):\\d{1,5}$", "$1"));
       if (caller.isEmpty()) {

@@ -4,8 +4,8 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /// Distinguishes the result files that the analysis of a medical recording writes from the data
-/// files next to them. A file name isn't enough to tell, so the start of the file is checked too.
-/// Has no side effects.
+/// files next to them, so that jobs and rules over a folder can skip the results. A file name isn't
+/// enough to tell, so the start of the file is checked too. Has no side effects.
 public final class AnalysisResults {
   /// The folder, next to a recording, in which the console stores analysis results.
   public static final String FOLDER = "analyses/";
@@ -26,7 +26,8 @@ public final class AnalysisResults {
 
   private AnalysisResults() {}
 
-  /// Returns the folder in which the console stores the analysis result for a file.
+  /// Returns the folder in which the console stores the analysis result for a file. For
+  /// `ward/bed1.csv`, that is `ward/analyses/bed1.csv/`.
   public static String folderFor(String path) {
     int name = path.lastIndexOf('/') + 1;
     return path.substring(0, name) + FOLDER + path.substring(name) + "/";

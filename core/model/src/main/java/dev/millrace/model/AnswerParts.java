@@ -12,7 +12,7 @@ import java.util.Optional;
 /// @param kin a digest that is the same for all jobs with the same program and arguments
 /// @param groups the groups in order, which together cover all inputs and all pieces
 /// @param apart the version that stores the output of the pieces, if that output is not the job's
-///   result itself
+///   result itself. That is the case if the pieces are only the job's first stage
 public record AnswerParts(Sha256 kin, List<Group> groups, Optional<ObjectRef> apart) {
   public AnswerParts {
     groups = List.copyOf(groups);
@@ -35,7 +35,8 @@ public record AnswerParts(Sha256 kin, List<Group> groups, Optional<ObjectRef> ap
 
   /// The fields of a piece's [TaskResult], apart from its output bytes.
   ///
-  /// @param extents the number of output extents that belong to this piece
+  /// @param extents the number of chunks of the stored output that belong to this piece
+  /// @param state a value for the step that combines the results, such as the state of a digest
   public record Piece(
       long inputBytes, int extents, Map<String, Long> counters, Bytes state, NodeId node) {
     public Piece {

@@ -5,12 +5,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Tells from the text of a shell command whether it leaves processes running when its shell exits.
-/// Up to release 0.5, such processes were killed at once, which could cut their output short. Has
-/// no side effects.
+/// Up to release 0.5, such processes were killed at once, which could cut their output short. This
+/// class helps to decide whether a result from such a release can be reused. Has no side effects.
 ///
-/// For example, [#ruledOut] is true for `grep x | sort`, [#usesBackgroundSyntax] is true for `tee
-/// > (gzip >out.gz)`, and neither is true for `./script.sh`.
-
+/// The text doesn't always settle the question:
+///
+/// - For `grep x | sort`, [#ruledOut] is true.
+/// - For `tee >(gzip >out.gz)`, [#usesBackgroundSyntax] is true.
+/// - For `./script.sh`, neither is true.
 public final class BackgroundProcesses {
   /// Tools that start no other programs, or wait for those that they start.
   private static final Set<String> FOREGROUND_TOOLS =
@@ -27,6 +29,7 @@ public final class BackgroundProcesses {
   private static final Pattern NESTED =
       Pattern.compile("`|\\$\\(|\\bsystem\\b|\\bgetline\\b|\\|\\s*\"");
 
+  /// An escaped character, or a string in single or double quotes.
   private static final Pattern QUOTED =
       Pattern.compile("\\\\.|'[^']*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"");
   private static final Pattern SEPARATOR = Pattern.compile("&&|[|;\\n]");
@@ -40,6 +43,9 @@ public final class BackgroundProcesses {
 
   /// Whether the command consists only of standard tools that run in the foreground.
   public static boolean ruledOut(Program.Executable command) {
+    // Files that were sent with the job, or its own environment, could contain any program. To find
+    // the tools, mask the quoted text, split the rest into simple commands, and take the first word
+    // of each.
     return command.shipped().isEmpty()
         && command.settings().environmentArchive().isEmpty()
         && !usesBackgroundSyntax(command)
@@ -50,6 +56,7 @@ public final class BackgroundProcesses {
             .allMatch(part -> FOREGROUND_TOOLS.contains(part.strip().split("\\s", 2)[0]));
   }
 
+  /// Returns the shell text of the main command, and of the reduce command if there is one.
   private static Stream<String> texts(Program.Executable command) {
     return Stream.concat(Stream.of(command.command()), command.reduce().stream());
   }

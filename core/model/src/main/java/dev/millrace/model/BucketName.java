@@ -52,6 +52,8 @@ public record BucketName(String value) implements Comparable<BucketName> {
     if (value.length() < MIN_LENGTH || value.length() > MAX_LENGTH) {
       return false;
     }
+    // `before` is the previous character. Starting with a dot makes the first part follow the same
+    // rules as the others. The leading dot of a system bucket is skipped.
     char before = '.';
     for (int i = value.startsWith(".") ? 1 : 0; i < value.length(); i++) {
       char c = value.charAt(i);

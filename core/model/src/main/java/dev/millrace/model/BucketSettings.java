@@ -39,8 +39,9 @@ public record BucketSettings(
   ///
   /// @param count the number of years or days, at least 1
   public record DefaultRetention(ObjectLock.Mode mode, int count, boolean years) {
-    /// Caps the count so that it can't overflow a date. Rejecting it isn't an option here, because
-    /// the catalog must return a result for every command.
+    /// Caps the count so that it can't overflow a date. A larger count can't be rejected with an
+    /// exception instead, because the catalog runs this code while it applies a command, and must
+    /// return a result for every command.
     private static final int MAX_COUNT = 1_000_000;
 
     private static final Instant LAST = Instant.ofEpochMilli(Long.MAX_VALUE);
@@ -56,6 +57,7 @@ public record BucketSettings(
   }
 
   public BucketSettings {
+    // Object lock requires versioning, and a default retention requires object lock.
     if (objectLock ? versioning != Versioning.ENABLED : defaultRetention.isPresent()) {
       throw MillraceException.invalid(
           "object lock: it needs a bucket that keeps all versions: enable versioning");

@@ -52,6 +52,7 @@ public sealed interface ByteRange {
           case From from -> sizeBytes;
           case Suffix suffix -> sizeBytes;
         };
+    // A range may start exactly at the end only if the object is empty, or if it is `Suffix(0)`.
     if (offset > sizeBytes || (offset == sizeBytes && sizeBytes > 0 && !(this instanceof Suffix))) {
       throw new MillraceException(
           ErrorCode.INVALID_RANGE,

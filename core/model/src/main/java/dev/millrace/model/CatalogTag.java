@@ -2,8 +2,9 @@ package dev.millrace.model;
 
 /// Marks the ids of the chunks that hold a copy of the catalog (the metadata database). A chunk id
 /// consists of a volume number and a random local number. The tag is a fixed value in the first 16
-/// bits of the local number, so these chunks form one short range in a volume's index. Other chunks
-/// can have the tag by chance, and copies written by release 0.2 or earlier don't have it.
+/// bits of the local number, so these chunks form one short range in a volume's index. They can
+/// therefore be found without the catalog, and without scanning every chunk. Other chunks can have
+/// the tag by chance, and copies written by release 0.2 or earlier don't have it.
 public final class CatalogTag {
   private static final int RANDOM_BITS = 48;
   private static final long TAG = 0x4d43;

@@ -36,11 +36,14 @@ public record CompanionPattern(String input, String companion) {
     return new CompanionPattern(sides[0], sides[1]);
   }
 
-  /// Returns the companion's path, or empty if the file name in `path` doesn't match.
+  /// Returns the companion's path, or empty if the file name in `path` doesn't match. For example,
+  /// `*_R1_*.fq=*_R2_*.fq` maps `run/a_R1_001.fq` to `run/a_R2_001.fq`.
   Optional<String> apply(String path) {
     int nameBegin = path.lastIndexOf('/') + 1;
     List<String> from = literals(input);
     List<String> to = literals(companion);
+    // The name must start with the first literal and end with the last. `begin` and `end` enclose
+    // the part between them that hasn't been matched yet.
     int begin = nameBegin + from.getFirst().length();
     int end = path.length() - from.getLast().length();
     if (end < begin
@@ -48,6 +51,8 @@ public record CompanionPattern(String input, String companion) {
         || !path.endsWith(from.getLast())) {
       return Optional.empty();
     }
+    // Match the inner literals from right to left, each at its last possible position, which makes
+    // the earlier wildcards greedy. The companion's name is built backwards in `tail`.
     StringBuilder tail = new StringBuilder(to.getLast());
     for (int i = from.size() - 2; i > 0; i--) {
       String literal = from.get(i);
@@ -62,6 +67,8 @@ public record CompanionPattern(String input, String companion) {
         path.substring(0, nameBegin) + to.getFirst() + path.substring(begin, end) + tail);
   }
 
+  /// Splits one side of the pattern at its wildcards. `*_R1_*.fq` gives the empty string, `_R1_`
+  /// and `.fq`.
   private static List<String> literals(String side) {
     return List.of(side.split("\\*", -1));
   }

@@ -67,8 +67,9 @@ public record CompanionRule(List<CompanionPattern> patterns) {
     return label -> !companionLabels.contains(label) && !of(label).isEmpty();
   }
 
-  /// Returns where to look for a companion that the request doesn't list. Returns empty for an
-  /// uploaded copy of a local file, which has no neighbouring files.
+  /// Returns where to look for a companion that the request doesn't list: in the input's folder,
+  /// under the file name of `companionLabel`. Returns empty for an input in a system bucket, such
+  /// as the uploaded copy of a local file, which has no neighbouring files.
   public static Optional<ObjectRef> beside(ObjectRef input, String companionLabel) {
     if (input.bucket().system()) {
       return Optional.empty();

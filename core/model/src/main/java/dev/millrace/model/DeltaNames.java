@@ -70,7 +70,8 @@ public final class DeltaNames {
             .allMatch(folder -> folder.isEmpty() || folder.contains("="));
   }
 
-  /// Returns the direct subfolder of the table that contains a file, or the table's own folder.
+  /// Returns the direct subfolder of the table that contains a file, or the table's own folder. For
+  /// the table `t/`, the key `t/a/b/x.parquet` gives `t/a/`, and `t/x.parquet` gives `t/`.
   public static String subfolder(String root, String key) {
     return key.substring(0, Math.max(root.length(), key.indexOf('/', root.length()) + 1));
   }

@@ -18,9 +18,10 @@ public final class DeltaProtocol {
 
   private DeltaProtocol() {}
 
-  /// Returns a query whose rows, written as JSON, are a checkpoint's actions in the form of a
-  /// commit. It leaves out statistics and the tombstones of removed files, which are most of a
-  /// checkpoint.
+  /// Returns a query that converts a checkpoint to the form of a commit. In a Delta log, a commit
+  /// lists actions such as `add` as JSON lines, and a checkpoint has one action per table row. The
+  /// query's rows, written as JSON, look like the lines of a commit. They leave out statistics and
+  /// the tombstones of removed files, which are most of a checkpoint.
   ///
   /// @param table the SQL expression that reads the checkpoint
   public static String checkpointQuery(String table) {

@@ -37,10 +37,19 @@ public record DeltaSegment<T>(long version, List<T> files, boolean wholeHistory)
 
   /// Selects the log files needed to read a table's newest version. Returns empty if a required
   /// version is missing.
+  ///
+  /// For example, with commits 8 to 12 and a checkpoint of version 10, it selects the checkpoint
+  /// and the commits 11 and 12.
+  ///
+  /// @param root the table's folder
+  /// @param log the files in the table's log folder
+  /// @param key returns a file's full key
   public static <T> Optional<DeltaSegment<T>> of(
       String root, List<T> log, Function<T, String> key) {
     var commits = new TreeMap<Long, T>();
     var checkpoints = new TreeMap<Long, List<T>>();
+    // The parts of each multi-part checkpoint, keyed by its version and its total number of parts.
+    // Such a checkpoint counts only once all its parts have been found.
     Map<List<Long>, List<T>> multipart = new HashMap<>();
     long newest = -1;
     for (T file : log) {
@@ -63,6 +72,8 @@ public record DeltaSegment<T>(long version, List<T> files, boolean wholeHistory)
         }
       }
     }
+    // `base` is the version of the checkpoint to start from. It is -1, to replay from commit 0, if
+    // there is no checkpoint or all commits still exist. Every commit after `base` is required.
     long base = checkpoints.isEmpty() || commits.size() == newest + 1 ? -1 : checkpoints.lastKey();
     var commitsToReplay = commits.tailMap(base, false).values();
     if (newest < 0 || commitsToReplay.size() != newest - base) {

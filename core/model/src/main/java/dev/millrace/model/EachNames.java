@@ -29,6 +29,11 @@ public final class EachNames {
 
   /// Returns the path of an input's output. The path is a folder if the program produces several
   /// files.
+  ///
+  /// If the job has an output extension, that replaces the input's: `a.bam` can become `a.vcf`.
+  /// Otherwise, the output keeps the input's name, unless a built-in program changes the format, as
+  /// `compress` does for `a.bam.zst`. In a job that runs once per row of a parameter table
+  /// (`rows`), the label stands for a row, and [ParameterRows] derives the file name from it.
   public static String output(Program program, String label) {
     String extension = program.settings().outputExtension();
     if (!extension.isEmpty()) {
@@ -90,6 +95,8 @@ public final class EachNames {
 
   /// Returns the output that contains a file written by a job of `program`.
   public static Optional<String> outputOf(String path, Set<String> outputs, Program program) {
+    // A command declares whether its result consists of files. For any other program, assume that
+    // it does unless the path is itself an output.
     boolean files =
         program instanceof Program.Executable command ? command.files() : !outputs.contains(path);
     return outputOf(path, outputs, files);

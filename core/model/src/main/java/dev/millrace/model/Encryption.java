@@ -39,6 +39,8 @@ public record Encryption(Kind kind, String key) {
         Kind.CUSTOMER, keyVerifier(customerKey, HexFormat.of().toHexDigits(salt)));
   }
 
+  /// Returns the value of `key` for SSE-C: the salt's `SALT_DIGITS` hexadecimal digits, followed by
+  /// a digest of the salt and the customer's key.
   private static String keyVerifier(Bytes customerKey, String salt) {
     String text = "millrace customer key check v1" + salt + Text.hex(customerKey.toArray());
     return salt + Sha256.of(text.getBytes(UTF_8));

@@ -38,6 +38,9 @@ public enum EntryNames {
     int number = 2;
     for (int i = 0; i < names.size(); i++) {
       String name = names.get(i);
+      // Folders keep their names. A file is numbered if a folder has its name, or if an earlier
+      // file has taken it. A name that was altered also gives way to a path that already had it:
+      // given `a:b` and `a_b`, the first becomes `a_b (2)`.
       while (!name.endsWith("/")
           && (isFolder(name, sorted)
               || (!name.equals(paths.get(i)) && originalPaths.contains(name))
@@ -49,6 +52,8 @@ public enum EntryNames {
     return names;
   }
 
+  /// Whether any of the `sorted` names starts with `name/`. If one does, so does the first name at
+  /// or after the position of `name/`.
   private static boolean isFolder(String name, List<String> sorted) {
     String folder = name + "/";
     int found = Collections.binarySearch(sorted, folder);

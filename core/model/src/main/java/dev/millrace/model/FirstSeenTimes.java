@@ -5,9 +5,10 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Tracks how long each chunk has continuously appeared in a list that is scanned repeatedly. Times
-/// come from the monotonic clock and are kept only in memory. A restart therefore resets them,
-/// which only makes the caller wait longer. Not thread-safe.
+/// Tracks how long each chunk has continuously appeared in a list that is scanned repeatedly. For
+/// example, the garbage collector uses it to wait for a grace period before it deletes a chunk.
+/// Times come from the monotonic clock and are kept only in memory. A restart therefore resets
+/// them, which only makes the caller wait longer. Not thread-safe.
 public final class FirstSeenTimes {
   private final int bound;
   private final Map<ChunkId, Long> firstNanos = new HashMap<>();

@@ -33,6 +33,8 @@ public record InputGroup(String label, List<ObjectRef> versions) {
     return label.equals(other.label) && ids().equals(other.ids());
   }
 
+  /// Returns each version's id, or its whole reference if it has no real id. `VersionId.NULL` isn't
+  /// a real id, because it is the same alias for every key's unversioned content.
   private List<Object> ids() {
     return versions.stream()
         .map(ref ->

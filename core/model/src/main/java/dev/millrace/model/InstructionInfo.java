@@ -42,6 +42,8 @@ public record InstructionInfo(
         .collect(Collectors.joining(" "));
   }
 
+  /// Formats one option as its first spelling and the placeholder for its value, as in `[--level
+  /// 1..19]`. A flag has no placeholder, and a positional argument has only a placeholder.
   private static String usage(Option option) {
     String typed =
         Stream.concat(option.typed().stream().limit(1), Stream.of(option.called()))
@@ -52,6 +54,8 @@ public record InstructionInfo(
         : "[" + typed + "]" + (option.use() == Option.Use.REPEATED ? "…" : "");
   }
 
+  /// Whether an option must be given. A positional argument (`WORD`) must, unless it has a default
+  /// (`usual`).
   private static boolean isNeeded(Option option) {
     return switch (option.use()) {
       case REQUIRED -> true;

@@ -49,6 +49,10 @@ final class RemotePut {
 
   private final PutRequest request;
   private final InputStream body;
+
+  /// The buffer through which the body is sent. The body is a stream, so a failed upload can be
+  /// retried only while this buffer still holds the first block, or if the body is a file that can
+  /// be rewound.
   private final byte[] block = new byte[BLOCK_BYTES];
 
   /// The length of the body's first block, or negative until it has been read.
@@ -104,9 +108,10 @@ final class RemotePut {
     return VersionJson.object(api.upload(call, this::sendAll, ApiClient::readJson));
   }
 
-  /// Returns the file's attributes, including whether it has holes, which the node can't tell from
-  /// the content. A long file is always checked, because most of it hasn't been read yet. A short
-  /// file is checked only if it contains a block of zeros.
+  /// Returns the file's attributes, including whether it is sparse (has holes), which the node
+  /// can't tell from the content. A hole reads as zeros, so a file that fits in the first block is
+  /// checked only if it contains a run of zeros. A longer file is always checked, because most of
+  /// it hasn't been read yet.
   private FileAttributes attributesWithSparseness() {
     FileAttributes file = request.file();
     if (!(body instanceof FileBody local) || file.equals(FileAttributes.NONE)) {
@@ -198,6 +203,9 @@ final class RemotePut {
     return call;
   }
 
+  /// Sends the body in chunks, starting with the block that has already been read.
+  ///
+  /// @return false if it stopped early, because the node has already responded
   private boolean sendAll(HttpConnection connection) throws IOException {
     long sent = 0;
     long sentAtLastCheck = 0;

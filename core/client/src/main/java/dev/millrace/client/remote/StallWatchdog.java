@@ -19,7 +19,11 @@ import java.util.function.BooleanSupplier;
 /// node probes that it should respond to immediately. The probe timeout adapts to this machine's
 /// load.
 final class StallWatchdog {
+  /// The pause between probes. A probe that takes longer than this counts as late.
   private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /// How long a probe may take before it fails. A transfer that has moved no bytes for this long
+  /// isn't making progress.
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(5);
 
   /// How many probes must fail before a large transfer is aborted. One isn't enough, because a
@@ -47,6 +51,7 @@ final class StallWatchdog {
       BooleanSupplier canFailOver,
       Clock clock) {
     this.canFailOver = canFailOver;
+    // A paced clock runs slower while this machine is overloaded, which lengthens the timeout.
     this.clock = clock.paced();
     this.probe = PROBE.withBasePath(basePath);
     this.connections = connections;
@@ -83,7 +88,9 @@ final class StallWatchdog {
       HttpConnection idle = connections.takeIdle(true);
       return probeTimesOut(idle == null ? connections.connect() : idle);
     } catch (ConnectException _) {
-      return false; // The machine is up, and will close a dead process's connections.
+      // A refused connection shows that the node's machine is up. If the node's process has died,
+      // that machine closes its connections, so the calls fail without being aborted.
+      return false;
     } catch (IOException _) {
       return true;
     }
@@ -107,7 +114,8 @@ final class StallWatchdog {
     return limit.expired();
   }
 
-  /// Returns how long to wait before checking a probe's timeout again. Sampling this machine's load
+  /// Returns how long to wait before checking a probe's timeout again. The probe has timed out if
+  /// no time is left. The paced clock relies on `MachineLoad` to sample this machine's load. That
   /// needs a thread, so sampling starts only once a response is late.
   private Duration untilNextCheck(long sentNanos) {
     Duration waited = Duration.ofNanos(clock.nanoTime() - sentNanos);

@@ -82,7 +82,8 @@ public record Acl(Grantee owner, List<Entry> entries) {
   /// Whether this ACL gives `caller` a permission. Grants to the owner are ignored: the owner may
   /// only read the ACL.
   ///
-  /// @param groups whether grants to groups count
+  /// @param groups whether grants to the groups `EVERYONE` and `SIGNED_IN` count. They don't in a
+  ///   bucket that is set to ignore public ACLs, for example
   public boolean allows(Caller caller, Permission wanted, boolean groups) {
     return (wanted == Permission.READ_ACP && owner.includes(caller))
         || entries.stream()

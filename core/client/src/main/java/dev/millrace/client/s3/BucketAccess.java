@@ -35,6 +35,8 @@ public record BucketAccess(
       List<String> exposed,
       Optional<Long> maxAgeSeconds) {}
 
+  /// Whether the bucket has a public access block in which this flag is set, as in
+  /// `blocks(PublicAccessBlock::ignorePublicAcls)`.
   public boolean blocks(Predicate<PublicAccessBlock> flag) {
     return block.filter(flag).isPresent();
   }

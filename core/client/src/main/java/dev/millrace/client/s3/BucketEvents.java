@@ -10,8 +10,8 @@ import java.util.List;
 public interface BucketEvents {
   /// One entry of a bucket's notification configuration. It is stored as JSON.
   ///
-  /// @param element `Queue`, `Topic` or `CloudFunction`, as the client wrote it
-  /// @param arn names a target that an administrator has added
+  /// @param element the kind of entry in the client's S3 XML: `Queue`, `Topic` or `CloudFunction`
+  /// @param arn identifies the event target, which is a webhook that an administrator has added
   record Notification(String id, String element, String arn, EventFilter filter) {}
 
   /// An event about one key, as one line of JSON.

@@ -18,6 +18,9 @@ import java.util.function.UnaryOperator;
 /// Authenticates and authorizes requests to the S3 endpoint. An implementation is also called the
 /// *guard*. Its decisions use data that is at most a second old, and changes made through this
 /// gateway take effect immediately. Thread-safe.
+///
+/// For each signed request, the endpoint looks up the access key with [#key] and verifies the
+/// signature. It then calls [#permit], and performs the action on the `Millrace` that it returns.
 public interface S3Access {
   /// An access key and the caller that it identifies. `toString` omits the secret.
   ///
@@ -101,8 +104,8 @@ public interface S3Access {
     throw new MillraceException(ErrorCode.UNSUPPORTED, "events: not served here: ask a gateway");
   }
 
-  /// Returns a test for the keys that a listing would show under its prefix. Fails with
-  /// ACCESS_DENIED if the listing would be denied.
+  /// Returns a predicate that says whether `listing` would show the caller a given key under its
+  /// prefix. Fails with ACCESS_DENIED if the listing would be denied.
   default Predicate<String> listedKeys(Caller caller, Attempt listing) {
     return _ -> false;
   }

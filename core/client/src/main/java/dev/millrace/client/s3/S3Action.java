@@ -65,6 +65,7 @@ public enum S3Action {
   /// owners are the users with all four permissions (read, write, delete and share) on the whole
   /// bucket.
   public enum Need {
+    /// Being signed in. The action doesn't concern an existing bucket.
     ACCOUNT(false),
     /// Any permission anywhere in the bucket.
     ANY_RIGHT(false),
@@ -81,6 +82,7 @@ public enum S3Action {
     /// The read and share permissions.
     SHARE(true);
 
+    /// Whether the action applies to an object rather than to a bucket.
     private final boolean onObject;
 
     Need(boolean onObject) {

@@ -7,9 +7,14 @@ public final class Wildcards {
 
   /// Whether a text matches a pattern. It takes at most as many steps as the product of the two
   /// lengths.
+  ///
+  /// A `*` first matches nothing. After a mismatch, the most recent `*` takes one more character,
+  /// and matching resumes after it. For `*.gz` and `a.b.gz`, the `*` tries the empty string, `a`,
+  /// `a.` and finally `a.b`.
   public static boolean match(String pattern, String text) {
     int p = 0;
     int lastStarIndex = -1;
+    // The index in `text` at which the part that the most recent `*` matches ends.
     int backtrackIndex = 0;
     for (int t = 0; t < text.length(); ) {
       if (p < pattern.length() && pattern.charAt(p) == '*') {

@@ -17,6 +17,8 @@ public final class ContentDisposition {
       Pattern.compile(
           "[/\\\\\\p{Cc}\\p{Cs}\\p{Zl}\\p{Zp}\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069]");
 
+  /// Matches the characters that are kept out of the plain `filename` parameter: everything except
+  /// printable ASCII, and also `"`, `%` and `;`.
   private static final Pattern NOT_PLAIN = Pattern.compile("[^ -~]|[\"%;]");
 
   private ContentDisposition() {}
@@ -27,6 +29,10 @@ public final class ContentDisposition {
     return of("attachment", fileName);
   }
 
+  /// Builds a header value. `filename` gets an ASCII approximation of the name. If that differs
+  /// from the name, `filename*` is added with the percent-encoded name.
+  ///
+  /// @param type `attachment` or `inline`
   static String of(String type, String fileName) {
     String name = UNSAFE.matcher(fileName).replaceAll("_");
     while (name.getBytes(UTF_8).length > NAME_BYTES) {

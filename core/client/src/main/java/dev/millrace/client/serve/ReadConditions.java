@@ -6,14 +6,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The conditions of a `GET` or `HEAD` (RFC 9110 section 13).
+/// The conditions of a `GET` or `HEAD` (RFC 9110 section 13). Each component holds one `If-…`
+/// header, so `range` is `If-Range` and not `Range`. A condition on the entity tag takes precedence
+/// over the corresponding condition on the date.
 record ReadConditions(
     Optional<String> match,
     Optional<String> unmodifiedSince,
     Optional<String> noneMatch,
     Optional<String> modifiedSince,
     Optional<String> range) {
-  /// One entity tag of a list. As in uploads, the quotes may be left out.
+  /// One entity tag of a list. As in uploads, the quotes may be left out. Group 1 is the `W/` of a
+  /// weak tag, group 2 is a quoted value, and group 3 is an unquoted one.
   private static final Pattern TAG = Pattern.compile("(W/)?(?:\"([^\"]*)\"|([^\\s,\"]+))");
 
   static ReadConditions of(Exchange exchange) {

@@ -23,6 +23,8 @@ public final class ResultName {
   /// at least the first input.
   public static String of(Explanation from) {
     JobSpec spec = from.job().spec();
+    // The bucket `.results` holds the results of jobs that specified no output. Any other result
+    // has a name of its own.
     if (!spec.outputBucket().equals(BucketName.RESULTS)) {
       return KeyPaths.name(spec.outputKey().value());
     }
@@ -30,7 +32,8 @@ public final class ResultName {
   }
 
   /// Returns the file name for the result of running `program` on `input`, which is the name of a
-  /// file or folder and may be empty.
+  /// file or folder and may be empty. For the input `a.log`, a command gives `a.log.out`, and the
+  /// built-in program `checksum` gives `a.log.checksum.txt`.
   public static String of(Program program, String input) {
     String stem = input.isEmpty() ? "result" : input;
     if (!(program instanceof Program.Instruction instruction)) {
@@ -56,7 +59,11 @@ public final class ResultName {
     }
     Explanation.Input first = from.inputs().getFirst();
     String folder = from.inputFolder().orElse("");
-    // In an archive of one folder, each label begins with that folder's name.
+    // An input's label is the name under which it appears in the result. In an archive of one
+    // folder, each label begins with that folder's name, which then names the result. For example,
+    // the input `lab/photos/2024/a.jpg` with the label `photos/2024/a.jpg` gives `photos`. The
+    // condition checks that the label is the end of the input's path, and that the deepest folder
+    // with all inputs (`folder`) is within `lab/photos/`.
     String path = first.ref().bucket() + "/" + first.ref().key();
     String topFolder = first.label().substring(0, first.label().indexOf('/') + 1);
     if (!topFolder.isEmpty()

@@ -74,8 +74,8 @@ public final class VersionResponse {
     return this;
   }
 
-  /// Sets an alternative way to send the content and its headers. It is tried first, and returns
-  /// whether it has responded.
+  /// Sets an alternative way to send the content and its headers, such as writing directly to a
+  /// local client's file. `other` is tried first, and returns whether it has responded.
   public VersionResponse via(BiPredicate<OpenObject, Map<String, String>> other) {
     alternativeSender = other;
     return this;
@@ -116,6 +116,8 @@ public final class VersionResponse {
     }
   }
 
+  /// Chooses the range to open, once the version's size and ETag are known. If the requested range
+  /// can't be satisfied, the whole version is opened, and `send` then responds with 416.
   private ByteRange choose(ObjectInfo version) {
     return honoursRange(version) && satisfiable(version) ? range() : ByteRange.whole();
   }

@@ -90,6 +90,7 @@ public final class ClientSocket implements WebSocket.Listener, TextSocket {
       }
       if (cause instanceof WebSocketHandshakeException refused) {
         int status = refused.getResponse().statusCode();
+        // Apart from 401, a 4xx status suggests a wrong address.
         ErrorCode other = status / 100 == 4 ? ErrorCode.CONFIGURATION : ErrorCode.UNAVAILABLE;
         return status == 401
             ? new MillraceException(

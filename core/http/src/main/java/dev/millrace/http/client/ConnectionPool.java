@@ -33,7 +33,7 @@ public final class ConnectionPool implements AutoCloseable {
   private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   /// A request that must not be sent twice gets a connection that was used within this time, or a
-  /// new one.
+  /// new one. The node may have closed an older connection, and the request couldn't be retried.
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// No new connection is opened for this long after [#breakAll]. If a node's process is suspended,
@@ -46,6 +46,8 @@ public final class ConnectionPool implements AutoCloseable {
   private final int port;
   private final Optional<Path> socket;
   private final TlsChoice tls;
+
+  /// Whether the next TLS handshake gets extra time for loading the TLS classes.
   private volatile boolean firstHandshake = true;
 
   @GuardedBy("this")

@@ -63,8 +63,9 @@ public final class ConnectionTimeout implements AutoCloseable {
         new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().name("http-limits").daemon().factory());
     timer.setRemoveOnCancelPolicy(true);
-    // The timer thread is woken whenever a new task is the earliest. This keeps an earlier one in
-    // the queue, which saves a context switch per request.
+    // The timer thread is woken whenever a new task becomes the earliest in its queue. This empty
+    // task is always due within a second, so a longer timeout is never the earliest. That saves a
+    // context switch per request.
     // house: it does no work
     var _ = timer.scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.SECONDS);
     return timer;

@@ -60,10 +60,12 @@ public final class ExternalHttpClient {
   private final Optional<InetSocketAddress> proxy;
   private final Optional<SSLContext> trust;
 
-  /// The JDK reuses a connection only for the same instance of this factory.
+  /// The socket factory of `trust`. It is created once, because the JDK reuses a connection only
+  /// for requests with the same factory instance.
   private final Optional<SSLSocketFactory> sockets;
 
-  /// Initialized lazily, on the first HTTPS request.
+  /// Holds the socket factory that trusts the standard authorities. This class is initialized
+  /// lazily, on the first HTTPS request that needs it.
   private static final class Standard {
     static final SSLSocketFactory SOCKETS = ServerTrust.standard().getSocketFactory();
   }

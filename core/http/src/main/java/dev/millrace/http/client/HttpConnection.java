@@ -35,7 +35,10 @@ public final class HttpConnection implements AutoCloseable {
   private int inputStart;
   private int inputEnd;
   private boolean hasReceivedBytes;
+
+  /// Whether the node has closed the connection.
   private boolean ended;
+
   private boolean upgraded;
 
   /// When the current call last sent or received bytes of a large or chunked body, or 0 if it
@@ -65,6 +68,9 @@ public final class HttpConnection implements AutoCloseable {
   }
 
   /// Sends the head of a request and, in the same packet, a body that is already complete.
+  ///
+  /// @param commonHeaders the header lines that every request has, such as `Host`, each ending with
+  ///   CRLF
   public void send(Call call, String commonHeaders, byte[] body, int bodyLength)
       throws IOException {
     hasReceivedBytes = false;
@@ -122,7 +128,10 @@ public final class HttpConnection implements AutoCloseable {
 
   /// Reads the head of the next response, which may be an interim one (1xx).
   public HttpReply receive(String method) throws IOException {
-    ReadScope.expire(); // The other process may know of newer writes.
+    // This thread may be serving a request whose catalog queries share one check that the catalog
+    // is up to date (a `ReadScope`). The other node's response may reflect newer writes, so the
+    // next query must check again.
+    ReadScope.expire();
     String status = readLine();
     if (!status.startsWith("HTTP/1.1 ") || status.length() < 12) {
       throw new IOException("it does not speak HTTP/1.1");
@@ -164,7 +173,8 @@ public final class HttpConnection implements AutoCloseable {
     return upgraded;
   }
 
-  /// Sends a call, and reads the status line of its response.
+  /// Sends a call on an [#upgraded] connection, and reads the first line of its response. That line
+  /// has a three-digit status and the body's length, as in `200 512`.
   public HttpReply call(String name, byte[] request) throws IOException {
     hasReceivedBytes = false;
     byte[] head = (name + " " + request.length + "\n").getBytes(ISO_8859_1);
@@ -205,6 +215,8 @@ public final class HttpConnection implements AutoCloseable {
     return Long.parseLong(digits, radix);
   }
 
+  /// Reads bytes of a body. A small body arrives in the input buffer together with its head, so a
+  /// read that has to go to the socket counts as a large transfer.
   int read(byte[] target, int offset, int length) throws IOException {
     if (inputStart < inputEnd) {
       int count = Math.min(length, inputEnd - inputStart);

@@ -14,6 +14,8 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
     return status >= 400;
   }
 
+  /// Whether the connection can be used for another request: the body has been read to its end, and
+  /// the node hasn't announced that it will close the connection.
   public boolean keepsConnection() {
     return body.ended() && !"close".equalsIgnoreCase(headers.get("connection"));
   }
@@ -27,7 +29,10 @@ public record HttpReply(int status, Map<String, String> headers, ReplyBody body)
 
     private final HttpConnection connection;
     private final boolean chunked;
+
+    /// The number of unread bytes in the current chunk, or in the whole body if it isn't chunked.
     private long remaining;
+
     private boolean afterChunk;
     private boolean ended;
 

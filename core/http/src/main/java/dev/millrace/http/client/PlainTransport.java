@@ -69,9 +69,11 @@ final class PlainTransport implements Transport {
 
   @Override
   public void write(ByteBuffer... parts) throws IOException {
+    // Each write passes all the buffers, so that they can go out in one system call. Buffers that
+    // have been sent are empty, and are skipped.
     for (ByteBuffer part : parts) {
       while (part.hasRemaining()) {
-        channel.write(parts); // earlier parts are already sent
+        channel.write(parts);
       }
     }
   }

@@ -62,6 +62,8 @@ public final class ProxyChoice {
                 source + ": only HTTP proxies without a password are supported: " + remedy));
   }
 
+  /// Whether one `no_proxy` entry matches a host. The entries `lab.org`, `.lab.org` and `*.lab.org`
+  /// all match both `lab.org` and its subdomains.
   private static boolean covers(String entry, String host) {
     if (entry.equals("*")) {
       return true;
@@ -72,6 +74,7 @@ public final class ProxyChoice {
       return !domain.isEmpty() && ("." + host).endsWith("." + domain);
     }
     try {
+      // `TrustedProxies` is used here only because it can parse and match addresses and networks.
       return TrustedProxies.parse(List.of(entry)).contains(address.get());
     } catch (MillraceException _) {
       return false; // The entry is a host name, which can't match an IP address.

@@ -85,7 +85,8 @@ final class TlsTransport implements Transport {
     if (in.available() == 0 && socket.getInputStream().available() == 0) {
       return 0;
     }
-    // The available bytes may be only part of a record, or an internal TLS message.
+    // The available bytes may be only part of a record, or an internal TLS message. A read would
+    // then block, so limit it to 1 ms.
     tls.setSoTimeout(1);
     try {
       return in.read(target, 0, target.length);

@@ -11,7 +11,7 @@ interface Transport {
   /// @return how many were read; -1 when the other end has closed the connection
   int read(byte[] target, int offset, int length) throws IOException;
 
-  /// Reads bytes that have already arrived.
+  /// Reads bytes that have already arrived, without waiting. It returns 0 if there are none.
   ///
   /// @return how many were read; -1 when the other end has closed the connection
   int readArrived(byte[] target) throws IOException;

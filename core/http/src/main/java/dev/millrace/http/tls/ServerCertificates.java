@@ -25,6 +25,7 @@ public final class ServerCertificates {
   private final SelfSignedCertificateStore selfSigned;
   private final Supplier<ServerKey> internal;
 
+  /// The [KeyFiles#changeStamp] of the configured files at the last attempt to read them.
   @GuardedBy("this")
   private String filesVersion = "";
 
@@ -97,8 +98,9 @@ public final class ServerCertificates {
         configuredKey == null ? selfSigned.certificate() : configuredKey.chain().getFirst());
   }
 
-  /// The certificate that browsers get, followed by its issuers. Empty if a trusted authority has
-  /// issued it, because clients should then accept its renewals too. Throws CONFIGURATION.
+  /// The certificate that browsers get, followed by its issuers, for clients that must be told to
+  /// trust it. The list is empty if a standard authority has issued the certificate. Clients should
+  /// then rely on that authority, so that they accept renewals too. Throws CONFIGURATION.
   public synchronized List<X509Certificate> chainUnlessPubliclyTrusted() {
     if (configuredKey == null) {
       return List.of(selfSigned.certificate());

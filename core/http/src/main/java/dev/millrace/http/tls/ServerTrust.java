@@ -187,6 +187,8 @@ public final class ServerTrust extends X509ExtendedTrustManager {
       try {
         PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(authority, null)));
         parameters.setRevocationEnabled(false);
+        // Validate as of the present or the latest start of validity in the chain, whichever is
+        // later, so that a certificate that isn't valid yet passes.
         parameters.setDate(
             Date.from(
                 below.stream()

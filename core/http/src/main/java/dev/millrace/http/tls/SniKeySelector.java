@@ -51,6 +51,8 @@ final class SniKeySelector extends X509ExtendedKeyManager {
                 .contains(new SNIHostName(ServerCertificates.INTERNAL_NAME));
     String alias = wantsInternal ? INTERNAL : PUBLIC;
     try {
+      // The JDK asks once for each key type that the client supports. Null means that this server
+      // has no key of that type.
       return key(alias).key().getAlgorithm().equals(keyType) ? alias : null;
     } catch (MillraceException e) {
       LOG.error("event=certificate-missing reason=\"{}\"", e.getMessage());
