@@ -102,6 +102,7 @@ final class AdminRoutes {
   }
 
   private void rotateKey(Exchange exchange, Map<String, String> path) {
+    // This route and the scrub routes take no fields. They read the body only to reject any.
     var _ = Json.read(exchange, Json.REQUEST_BYTES).allow(Set.of());
     Json.respond(exchange, AdminJson.of(admin.rotateKey()));
   }

@@ -48,10 +48,13 @@ public final class ApiServer implements AutoCloseable {
       Access access,
       List<Route> pages,
       Supplier<Optional<String>> notReadyReason) {
+    // `Caller.HOME` is the node's owner, who has administrator permissions.
     ApiMetrics metrics = new ApiMetrics(access.as(Caller.HOME));
     var authenticator = new RequestAuthenticator(config.token(), access);
     var table = new RouteTable(authenticator, access);
     var large = new LargeRequests();
+    // Each lambda creates the handler object for one request. `it` is the store, with the
+    // permissions of that request's caller.
     table.add(SIGNED_IN, BucketRoutes.ROUTES, it -> new BucketRoutes(it.files()));
     table.add(SIGNED_IN, ObjectRoutes.ROUTES, it -> new ObjectRoutes(it.files(), it::plans));
     table.add(SIGNED_IN, UploadRoutes.ROUTES, it -> new UploadRoutes(it::uploads));
@@ -70,6 +73,8 @@ public final class ApiServer implements AutoCloseable {
     table.add(SIGNED_IN, SqlRoutes.ROUTES, it -> new SqlRoutes(it.jobs()));
     table.add(ADMINISTRATOR, AdminRoutes.ROUTES, it -> new AdminRoutes(it.admin()));
     table.add(ADMINISTRATOR, ClusterRoutes.ROUTES, it -> new ClusterRoutes(it.admin().cluster()));
+    // The health routes report the server's connection count, but the server can be created only
+    // after its routes. This future connects the two.
     CompletableFuture<HttpServer> started = new CompletableFuture<>();
     var health = new HealthRoutes(notReadyReason, metrics, () -> started.join().connections());
     table.add(ANYONE, HealthRoutes.PROBES, _ -> health);

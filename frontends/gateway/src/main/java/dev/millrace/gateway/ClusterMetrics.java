@@ -71,14 +71,19 @@ final class ClusterMetrics {
   }
 
   void update() {
+    // Clear all gauges, so that a metric whose source fails is omitted instead of staying stale.
     gauges.values().forEach(gauge -> gauge.register(List.of(), true));
     List.of(clusterSource, resourceSource, dutySource).forEach(MetricSource::start);
     publishNodes(millrace.admin().nodes());
+    // If the status call fails or times out, the cluster is taken to have no quorum.
     clusterSource.await().ifPresentOrElse(this::publishWithQuorum, this::publishWithoutQuorum);
     resourceSource.await().ifPresent(this::publishResources);
     dutySource.await().ifPresent(this::publishDuties);
   }
 
+  /// Publishes the metrics that are available only while the status call succeeds.
+  ///
+  /// @param cluster the cluster's status, or empty on a standalone node
   private void publishWithQuorum(Optional<ClusterStatus> cluster) {
     backupSource.start();
     jobSource.start();

@@ -70,6 +70,7 @@ public final class HostNames {
   public List<String> all() {
     Set<String> all = new LinkedHashSet<>(names);
     if (listensBeyondLoopback) {
+      // Drop the zone of an IPv6 address, such as `%eth0`.
       machineAddresses().forEach(address -> all.add(address.getHostAddress().split("%", 2)[0]));
     }
     return List.copyOf(all);

@@ -237,10 +237,12 @@ final class JobRoutes {
     Json.respond(exchange, JobJson.of(progress));
   }
 
-  /// Waits until the job's revision exceeds `revision`. If the caller has seen an earlier report,
-  /// this first waits briefly for the job to end, ignoring other changes. The end of a job is
-  /// therefore reported immediately, while other changes are batched. One request per short task
-  /// would cost as much as the task itself.
+  /// Waits until the job's revision, which increases as its progress changes, exceeds `revision`.
+  ///
+  /// Responding after every short task would cost as much as the task itself. So if the caller has
+  /// seen an earlier report, this first waits briefly for the revision `Long.MAX_VALUE`, a wait
+  /// that only the end of the job cuts short. The end is therefore reported immediately, while
+  /// other changes are batched.
   private JobProgress await(JobId id, long revision, long waitMillis) {
     long batchMillis = revision > 0 ? Math.min(waitMillis, PROGRESS_BATCH_MILLIS) : 0;
     JobProgress progress = jobs.await(id, Long.MAX_VALUE, Duration.ofMillis(batchMillis));

@@ -37,6 +37,7 @@ final class LargeRequests {
   ///
   /// @throws MillraceException BUSY if other requests hold the budget for too long, TOO_LARGE
   <T> T run(Exchange exchange, Function<JsonObject, T> action) {
+    // A body of unknown length must reserve the maximum size, although it may turn out to be small.
     long declaredBytes = exchange.bodyBytes().orElse(MAX_BYTES);
     if (declaredBytes <= SMALL_BYTES) {
       return action.apply(Json.parse(exchange.body(SMALL_BYTES), SMALL_HEAP_BYTES));

@@ -53,7 +53,8 @@ final class LocalFileTransfer {
   }
 
   /// Returns the transfer for a download into a file that the caller passes by path, or empty for
-  /// an ordinary download. The caller first receives the object's headers, and then sends the path.
+  /// an ordinary download. The caller first receives the object's headers, and then sends the path
+  /// as its request body. An empty body asks for an ordinary download after all.
   ///
   /// @param headers the response headers
   static Optional<LocalFileTransfer> ofDownload(Exchange exchange, Map<String, String> headers) {
@@ -90,6 +91,8 @@ final class LocalFileTransfer {
     TransferLine run(FileChannel channel, ProgressWriter progress) throws IOException;
   }
 
+  /// Runs a transfer and streams its progress as the response, and then closes the file. The status
+  /// is always 200, because it is sent first. The last line reports success or failure.
   private void move(FileChannel opened, Move move) {
     try (FileChannel channel = opened) {
       exchange.respond(
@@ -212,6 +215,8 @@ final class LocalFileTransfer {
       return file.path();
     }
 
+    // This method and `endedElsewhere` tell a client's body that the node is reading its file
+    // directly. This body is already on the node, so neither can be called.
     @Override
     public void readElsewhere() {
       throw new IllegalStateException("bug: the node reads " + file.path() + " itself");
@@ -234,6 +239,8 @@ final class LocalFileTransfer {
         progress.moved(readBytes);
         return count;
       }
+      // The whole file has been read. Tell the caller, and wait for it to confirm by ending its
+      // request body.
       progress.send(new TransferLine.Read(readBytes));
       if (exchange.body().read() >= 0) {
         throw new IOException("a request that names a shared file must have an empty body");
@@ -249,6 +256,8 @@ final class LocalFileTransfer {
     private final Optional<SparseFiles.Writer> sparse;
     private final ProgressWriter progress;
     private long writtenBytes;
+
+    /// Set if writing the file failed, to tell that apart from a failure to read the object.
     private Optional<IOException> failure = Optional.empty();
 
     Sink(FileChannel channel, ProgressWriter progress, boolean holes) {

@@ -12,8 +12,12 @@ import java.util.function.Supplier;
 final class MetricSource<T> {
   private final Supplier<T> call;
   private final Duration timeout;
+
+  /// The latest call, which may keep running long after its timeout.
   private CompletableFuture<Optional<T>> running =
       CompletableFuture.completedFuture(Optional.empty());
+
+  /// The outcome of `running`, or empty once the timeout has passed.
   private CompletableFuture<Optional<T>> result = running;
 
   MetricSource(Duration timeout, Supplier<T> call) {

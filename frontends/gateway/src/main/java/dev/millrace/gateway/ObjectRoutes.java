@@ -205,10 +205,14 @@ final class ObjectRoutes {
                 LocalFileTransfer.ofDownload(exchange, headers)
                     .map(shared -> shared.get(object))
                     .orElse(false));
+    // The `PART` header marks one of several range requests for the same version. `openPart` keeps
+    // that version readable for the next one, even if it is deleted in between.
     if (exchange.header(ApiNames.PART).isPresent() && !response.conditional()) {
       response.send(_ -> files.openPart(ref, response.range()));
       return;
     }
+    // A client may prefer a plan for large content only, and then gets either a plan or the bytes.
+    // A conditional request (such as `If-Match`) is always an ordinary download.
     Optional<Plans.Opened> opened =
         response.conditional() ? Optional.empty() : planOrBytes(exchange, ref, response.range());
     switch (opened.orElse(null)) {
@@ -269,6 +273,8 @@ final class ObjectRoutes {
         VersionJson::of);
   }
 
+  /// Copies a version, or moves it if the query has `move`. With `ifCurrent`, it only changes the
+  /// version's file attributes (`file`), so the source and the destination must be the same key.
   private void copy(Exchange exchange, Map<String, String> path) {
     JsonObject body =
         Json.read(exchange, Json.REQUEST_BYTES).allow(Set.of("source", "bucket", "key", "file"));

@@ -39,6 +39,7 @@ final class RequestAuthenticator {
     if (header.isEmpty() && exchange.confidential()) {
       token = exchange.cookie(Access.SESSION_COOKIE);
     }
+    // A missing token is passed on as an empty one, which fails with UNAUTHENTICATED.
     return exchange.confidential()
         ? access.authenticateConfidential(token.orElse(""), exchange.clientAddress())
         : access.authenticate(token.orElse(""), exchange.clientAddress());

@@ -62,6 +62,8 @@ final class RouteTable {
   /// that are converted from and to JSON.
   <Q extends Record, A extends Record> void add(Operation<Q, A> operation) {
     String template = ApiNames.ROOT + operation.path();
+    // If the operation has no body, the request's fields that aren't in the path are its query
+    // parameters. An operation with a body has none.
     Set<String> parameters =
         RecordJson.fieldNames(operation.request()).stream()
             .filter(name -> !operation.hasBody() && !template.contains("{" + name + "}"))

@@ -35,7 +35,8 @@ final class SkippingOutput extends BlockOutput {
     }
   }
 
-  /// Checks that the skipped bytes match the bytes that the reader has already received.
+  /// Checks that the skipped bytes match the bytes that the reader has already received. Call it
+  /// after the last write too: if bytes remain to be skipped, the result has become shorter.
   ///
   /// @throws MillraceException DIGEST_MISMATCH
   void verify() {

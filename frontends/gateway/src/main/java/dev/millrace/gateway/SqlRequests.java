@@ -106,6 +106,8 @@ final class SqlRequests {
     }
   }
 
+  /// Converts the field `parameters`. An array gives positional parameters, named `1`, `2` and so
+  /// on, and an object gives named ones.
   private static List<Parameter> parameters(Object json) {
     return switch (json) {
       case List<?> values ->
@@ -122,6 +124,8 @@ final class SqlRequests {
     };
   }
 
+  /// Converts one parameter. Its SQL type is either stated, as in `{"type": "DATE", "value":
+  /// "2026-03-01"}`, or inferred from the JSON value: `[1, 2]` is a `BIGINT[]`.
   private static Parameter parameter(String name, @Nullable Object json) {
     if (json instanceof Map<?, ?> typed
         && typed.keySet().equals(Set.of("type", "value"))
@@ -139,6 +143,8 @@ final class SqlRequests {
         .map(it -> it instanceof String text ? text : new String(RecordJson.bytes(it), UTF_8));
   }
 
+  /// Returns the SQL type of a list's items. Only numbers may be mixed, and they get the widest
+  /// type among them.
   private static String commonType(String name, List<?> items) {
     Set<String> types =
         items.stream().filter(Objects::nonNull).map(item -> type(name, item)).collect(toSet());

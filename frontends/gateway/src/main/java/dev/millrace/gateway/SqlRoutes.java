@@ -112,7 +112,8 @@ final class SqlRoutes {
   }
 
   /// Returns the format that the client prefers, according to its `Accept` header (RFC 9110,
-  /// 12.5.1).
+  /// 12.5.1). The supported type with the highest weight (`q=`) wins. At equal weight, an exact
+  /// type comes before a wildcard. `*/*` and `text/*` mean CSV.
   private static ResultFormat preferredFormat(String accept) {
     return Stream.of(accept.toLowerCase(Locale.ROOT).split(",", -1))
         .filter(range -> weight(range) > 0)

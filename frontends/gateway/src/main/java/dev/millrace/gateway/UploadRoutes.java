@@ -141,6 +141,8 @@ final class UploadRoutes {
           "request body: it is longer than Upload-Length: correct one of them");
     }
     Upload upload = uploads.get().create(request);
+    // The body may already contain the file's first bytes. If storing them fails, the upload still
+    // exists, so the error response includes its location too.
     Map<String, String> location = Map.of("Location", UPLOADS + "/" + upload.id());
     try {
       if (hasUploadContentType(exchange)) {
@@ -189,6 +191,8 @@ final class UploadRoutes {
     };
   }
 
+  /// Returns the headers that describe an upload's progress. Once it has finished, its ID is also
+  /// the ID of the stored version.
   private static Map<String, String> progress(Upload upload) {
     String offset = Long.toString(upload.offsetBytes());
     return upload.finished()

@@ -35,6 +35,8 @@ public enum HealthProbe {
     };
   }
 
+  /// Returns the probe's HTTP status. A failed maintenance probe gets 412 (Precondition Failed)
+  /// instead of 503 (Service Unavailable).
   int status(boolean passed) {
     return passed ? 200 : this == MAINTENANCE ? 412 : 503;
   }

@@ -45,6 +45,8 @@ final class RequestFilter {
           "x-amz-(if-.*|source-expected-bucket-owner|checksum-(?!(mode|type|algorithm)$).*"
               + "|write-offset-bytes|rename-source.*)|x-minio-source-(?!proxy-request).*");
 
+  /// Further headers that must not be ignored by an operation that creates a version: encryption,
+  /// object locks, and the range of a partial copy.
   private static final Pattern ESSENTIAL_TO_NEW_VERSIONS =
       Pattern.compile("x-amz-(server-side-encryption.*|object-lock-.*|copy-source-range)");
 

@@ -176,12 +176,15 @@ final class S3Handler implements HttpHandler {
       var file = new Payload(request, form.signer(), form::file, OptionalLong.empty(), true);
       var call = new S3Call(exchange, request, form.signer(), file, access, responseHeaders, clock);
       call.replaceResponse(headers -> form.response(sent.url(exchange), headers));
+      // Run it as a put, but have the change feed record the new version as a form upload.
       FeedOrigin.NONE.as(FeedEntry.Type.POSTED).run(() -> run(operation, call));
     } else {
       Signer signer = signatures.verify(sent, exchange.clientAddress());
       S3Request withQueryHeaders = QueryHeaders.merge(sent);
       signer.requireSessionToken(withQueryHeaders.header(Signatures.SESSION_TOKEN));
       S3Operation operation = router.require(withQueryHeaders);
+      // An `x-amz-` header that the signature doesn't cover is an error. The exception is an ACL
+      // header that would be ignored anyway (for compatibility with MinIO), which is dropped.
       S3Request request =
           signer.requireSigned(
               RequestFilter.apply(withQueryHeaders, operation),

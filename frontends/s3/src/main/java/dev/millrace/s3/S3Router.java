@@ -60,6 +60,7 @@ final class S3Router {
     if (request.parameters().isEmpty()) {
       return "";
     }
+    // `list-type` selects ListObjectsV2 only if its value is 2.
     return request.parameters().keySet().stream()
         .filter(name -> Subresources.selectsOperation(request, name))
         .filter(name -> !name.equals("list-type") || "2".equals(request.parameters().get(name)))

@@ -60,6 +60,9 @@ public final class S3Server implements AutoCloseable {
   /// @throws dev.millrace.base.MillraceException UNAVAILABLE when the address cannot be bound
   public static S3Server start(Config config, S3Access access, Clock clock, Monitoring monitoring) {
     HttpLimits defaults = HttpLimits.standard();
+    // Unlike the defaults, these limits allow a request on every connection at once, and use
+    // `BODY_IDLE` both as a body's idle timeout and as the grace period before its minimum rate
+    // applies.
     var limits =
         new HttpLimits(
             defaults.headerBytes(),

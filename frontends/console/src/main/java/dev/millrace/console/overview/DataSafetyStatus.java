@@ -42,6 +42,8 @@ public record DataSafetyStatus(String tone, String sentence, String rest, String
           "",
           versionsHavePhrase(copies.get().lost()) + " no complete copy on the available disks.");
     }
+    // An ordinary user has neither the machines nor the ledger, so the checks above can't detect
+    // anything. All that is known is that copies may be missing.
     if (!health.healthy() && !health.copiesComplete() && state.machines().isEmpty()) {
       return new DataSafetyStatus(
           "warn",
@@ -123,6 +125,8 @@ public record DataSafetyStatus(String tone, String sentence, String rest, String
         "Every file is fully replicated and can survive the loss of a machine.");
   }
 
+  /// Completes the sentence “If the disk fails, …”, depending on whether there is a backup and
+  /// where it is. A viewer who has the ledger is an administrator, and is told what to do.
   private static String diskFailureConsequence(StoreState state) {
     if (state.backup().onStoreDisk()) {
       return "the files will be lost, because the backup is on the same disk. "

@@ -37,6 +37,7 @@ public record GettingStartedChecklist(
     admin.post(
         "/first-day/close",
         request -> {
+          // Deny the capability `PUBLIC` to all accounts, which is what an empty user means.
           request.call(
               AccessOperations.WITHHOLD,
               new AccessOperations.Withhold(Optional.empty(), Set.of(Capability.PUBLIC), Set.of()));
@@ -75,6 +76,9 @@ public record GettingStartedChecklist(
             .contains(Capability.PUBLIC));
   }
 
+  /// Records that the master key has been saved, and optionally hides the checklist. Hiding it
+  /// therefore also marks the key as saved. The query parameter `number` identifies the key, and
+  /// the call fails if the key has been rotated since the page was loaded.
   private static void confirm(ConsoleRequest request, boolean hideChecklist, String message) {
     int keyNumber = Math.clamp(request.query().number("number").orElse(0L), 0, Integer.MAX_VALUE);
     request.call(

@@ -62,6 +62,8 @@ public final class OverviewPage {
         "/",
         request -> {
           View view = view(request, live);
+          // If the jobs can't be read, don't try the attention items and the checklist, which need
+          // the catalog too.
           request.page(
               "overview/overview",
               new FullView(

@@ -70,6 +70,8 @@ public final class AccountSharePages {
         Stream.of(Right.WRITE, Right.DELETE)
             .filter(right -> form.checked(right.word()))
             .collect(Collectors.toSet());
+    // The user may have typed a colleague's full name. Each call returns the account name that it
+    // resolved to, which the remaining calls and the final message then use.
     for (String path : selection.paths()) {
       user =
           request

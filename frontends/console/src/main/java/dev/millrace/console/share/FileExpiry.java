@@ -55,6 +55,8 @@ public record FileExpiry(Link link, long millis, long keepMillis, boolean byLife
                 retention.lifecycle().isPresent()));
   }
 
+  /// Returns the files that a link shares individually, leaving out folders. Only a link to several
+  /// items has `items`. A link to a single one has a `path` instead.
   private static Stream<RetentionOperations.OfVersion> files(Link link) {
     return (link.items().isEmpty()
             ? Stream.of(new LinkOperations.Item(link.bucket(), link.path(), link.version()))
@@ -80,6 +82,8 @@ public record FileExpiry(Link link, long millis, long keepMillis, boolean byLife
     Link link =
         request.call(LinkOperations.GET_LINK, new LinkOperations.LinkId(request.path("id")));
     long untilMillis = of(request, link).map(FileExpiry::keepMillis).orElse(0L);
+    // For a link to a single file, extend that file's retention. For a link to several items,
+    // extend only the files that would expire before the link.
     List<RetentionOperations.Why> kept =
         files(link)
             .filter(file ->

@@ -109,6 +109,8 @@ public final class SharePages {
               url(), sender(link), link.about(), link.inbox().get().allowance()));
     } else if (planFrom.isPresent()) {
       String name = SharePageContent.name(link.about(), path);
+      // `plan` is the offset at which the download starts. A folder's ZIP is built on the fly, so
+      // its plan only tells the client to download it through this gateway.
       sendPlan(
           folder ? LinkPlan.relayed(name + ".zip", 0, "") : link.plan(path, name, planFrom.get()));
     } else if (LinkPreviews.isPreviewRequest(exchange)
@@ -207,6 +209,9 @@ public final class SharePages {
     request.redirect(thisPage());
   }
 
+  /// Opens the link with a password or with the cookie from `unlock`. Both need a confidential
+  /// connection (HTTPS, or one from this machine). On any other connection, a visitor to a
+  /// protected link is told to use HTTPS instead of being asked for the password.
   private OpenLink open(Optional<String> password) {
     if (password.isPresent() && !exchange.confidential()) {
       throw needsHttps();

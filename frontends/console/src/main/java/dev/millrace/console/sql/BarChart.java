@@ -28,6 +28,8 @@ public record BarChart(String title, List<Bar> bars) {
   private static BarChart of(ResultTable table, int column) {
     var range =
         table.rows().stream().mapToDouble(row -> number(row.get(column))).summaryStatistics();
+    // The axis always includes 0, and each bar runs from 0 to its value. With the values -10 and
+    // 30, the bars cover 0% to 25% and 25% to 100%. `MIN_NORMAL` prevents a division by zero.
     double axisMin = Math.min(0, range.getMin());
     double span = Math.max(Double.MIN_NORMAL, Math.max(0, range.getMax()) - axisMin);
     List<Bar> bars = new ArrayList<>();

@@ -46,6 +46,7 @@ public record LineChart(
 
   private static Optional<LineChart> of(ResultTable table, TimeSeries series, int column) {
     var groups = series.groups().entrySet().stream().limit(MAX_LINES).toList();
+    // The rows of all drawn groups, each with its position on the time axis, earliest first.
     List<Map.Entry<Long, List<String>>> points =
         groups.stream()
             .flatMap(group -> group.getValue().entrySet().stream())
@@ -84,6 +85,9 @@ public record LineChart(
     return String.join(", ", cells.stream().map(it -> it.isEmpty() ? "(empty)" : it).toList());
   }
 
+  /// Returns the SVG path of one group's line. The times `from` to `to` map to x = 0 to 100. The
+  /// highest value in `range` maps to y = 0 and the lowest to 100, because SVG's y axis points
+  /// down.
   private static String path(
       NavigableMap<Long, List<String>> rows,
       int column,
@@ -96,7 +100,8 @@ public record LineChart(
     for (var row : rows.entrySet()) {
       double value = Numbers.parse(row.getValue().get(column), '.');
       if (Double.isFinite(value)) {
-        // The zero-length segment makes an isolated value between two gaps visible.
+        // `L` continues the line, and `M` starts a new one after a gap. The zero-length segment
+        // `h0` makes an isolated value between two gaps visible.
         path.append(
             String.format(
                 Locale.ROOT,

@@ -114,6 +114,7 @@ public record QueryJob(JobSummary summary, Query query, Optional<ResultTable> ta
     return table.map(LineChart::of).orElse(List.of());
   }
 
+  /// Returns the bar charts, which are shown only if the result has no line chart.
   public List<BarChart> charts() {
     return lines().isEmpty() ? table.map(BarChart::of).orElse(List.of()) : List.of();
   }

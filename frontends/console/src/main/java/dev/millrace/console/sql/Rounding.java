@@ -27,6 +27,7 @@ public final class Rounding {
                 ? exact.round(SMALL)
                 : exact.setScale(Math.min(DECIMALS, exact.scale()), RoundingMode.HALF_UP))
             .stripTrailingZeros();
+    // Allow an exponent only for a number with more than 12 decimals or trailing zeros.
     return Math.abs(rounded.scale()) > 12 ? rounded.toString() : rounded.toPlainString();
   }
 }

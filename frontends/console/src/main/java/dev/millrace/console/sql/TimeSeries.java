@@ -71,6 +71,8 @@ record TimeSeries(
           .filter(it -> it.groups.values().stream().allMatch(rows -> rows.size() > 1))
           .or(() -> single);
     }
+    // Use the fewest candidates that make the times unique. If every group is then a single row,
+    // there is no line to draw.
     return IntStream.rangeClosed(1, candidates.size())
         .mapToObj(count -> split(table, time, candidates.subList(0, count)))
         .flatMap(Optional::stream)
@@ -78,6 +80,8 @@ record TimeSeries(
         .filter(it -> it.groups.values().stream().anyMatch(rows -> rows.size() > 1));
   }
 
+  /// Groups the rows by their values in the `labels` columns, skipping rows without a time. Returns
+  /// empty if a group has two rows with the same time, or if no row has a time.
   private static Optional<TimeSeries> split(ResultTable table, int time, List<Integer> labels) {
     Map<List<String>, NavigableMap<Long, List<String>>> groups = new LinkedHashMap<>();
     for (List<String> row : table.rows()) {
@@ -115,6 +119,8 @@ record TimeSeries(
     if (column.numeric()) {
       return cell.matches("-?\\d{1,18}") ? Optional.of(Long.parseLong(cell)) : Optional.empty();
     }
+    // Complete the text to an ISO date and time: `2026-03` becomes `2026-03-01T00:00`. A time
+    // without an offset counts as UTC.
     String date = cell.matches("\\d{4}-\\d\\d") ? cell + "-01" : cell.replace(' ', 'T');
     String iso = date.contains("T") ? date : date + "T00:00";
     try {

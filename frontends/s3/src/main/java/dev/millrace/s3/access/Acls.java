@@ -52,6 +52,7 @@ public final class Acls {
     BucketAccess bucket = call.access().rules();
     Optional<Acl> acl = effectiveAcl(call, owner, bucket.acl().owner());
     acl.ifPresent(it -> refuseBlocked(bucket, it));
+    // A grant to anyone but the object's owner and the bucket's owner counts as sharing.
     if (acl.stream()
         .flatMap(it -> it.entries().stream())
         .map(Entry::grantee)
@@ -141,6 +142,8 @@ public final class Acls {
     }
   }
 
+  /// Returns the ACL that a PutBucketAcl or PutObjectAcl request sets. It must be in either the
+  /// headers or the XML body, but not in both.
   private static Acl requested(S3Call call, Grantee owner) {
     Optional<Acl> inHeaders = parseHeaders(call, owner, call.access().rules().acl().owner());
     byte[] body = call.bytes(XML_BYTES);
@@ -215,6 +218,8 @@ public final class Acls {
     return new Acl(owner, first);
   }
 
+  /// Looks up a grantee. The kind `id` gives an account's name, or that of the placeholder that
+  /// owns buckets not created through S3. The kind `uri` gives one of S3's predefined groups.
   private static Grantee grantee(S3Call call, String kind, String name) {
     Optional<Grantee> found =
         switch (kind.toLowerCase(Locale.ROOT)) {
@@ -234,6 +239,7 @@ public final class Acls {
             "The grantee '" + Text.printable(name) + "' is neither an account nor a group"));
   }
 
+  /// Returns one of S3's predefined (“canned”) ACLs. Each also includes the owner's own grant.
   private static Acl canned(String name, Grantee owner, Grantee bucketOwner) {
     Stream<Entry> others =
         switch (name) {

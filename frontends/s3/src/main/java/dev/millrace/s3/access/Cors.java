@@ -109,6 +109,8 @@ public final class Cors {
           && anyMatches(rule.origins(), origin.get())
           && rule.methods().contains(method)
           && headers.stream().allMatch(name -> anyMatches(rule.headers(), name))) {
+        // A bucket's rule for all origins responds with `*`, which excludes requests with
+        // credentials. The server's default always names the origin, and so allows them.
         allow(
             rule,
             origin.get(),

@@ -78,6 +78,7 @@ public final class AdminApi {
     }
     Signer signer = signatures.verify(request, exchange.clientAddress());
     signer.requireSessionToken(request.header(Signatures.SESSION_TOKEN));
+    // This fails unless the caller is an administrator, so that nobody else's body is read.
     var _ = access.administration(signer.caller());
     OptionalLong length = exchange.announcesBody() ? exchange.bodyBytes() : OptionalLong.of(0);
     byte[] body = new Payload(request, signer, exchange::body, length, true).bytes(BODY_BYTES);

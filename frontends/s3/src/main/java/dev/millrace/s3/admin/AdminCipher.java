@@ -76,10 +76,14 @@ final class AdminCipher {
     }
   }
 
+  /// Encrypts or decrypts `input`, one fragment at a time.
+  ///
+  /// @param head an array that starts with the salt, the algorithm and the nonce
   private byte[] crypt(int mode, String secret, byte[] head, byte[] input)
       throws GeneralSecurityException {
     byte[] key = key(secret, head);
     byte[] associated = new byte[1 + TAG_BYTES];
+    // Encrypt the empty fragment 0, which yields only a tag, and store that after the first byte.
     cipher(Cipher.ENCRYPT_MODE, key, head, 0).doFinal(associated, 0, 0, associated, 1);
     int step = FRAGMENT_BYTES + (mode == Cipher.DECRYPT_MODE ? TAG_BYTES : 0);
     var output = new ByteArrayOutputStream();
@@ -146,6 +150,7 @@ final class AdminCipher {
     return key;
   }
 
+  /// Whether the heap has room for one and a half times the memory that Argon2 needs.
   private static boolean hasEnoughFreeHeap() {
     Runtime heap = Runtime.getRuntime();
     return heap.maxMemory() - heap.totalMemory() + heap.freeMemory() > (3L * ARGON2_KIB / 2) << 10;

@@ -37,6 +37,8 @@ record AdminPolicies(AdminCall call) {
     return AdminCall.json(documents());
   }
 
+  /// Returns a policy's document. A client that sends the parameter `v` (the version of the
+  /// response format) gets it wrapped in an object together with the policy's name.
   Response info() {
     String name = call.parameter("name");
     JsonNode document =
