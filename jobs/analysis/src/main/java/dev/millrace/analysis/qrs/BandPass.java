@@ -31,18 +31,18 @@ final class BandPass {
   }
 
   private static void run(double[] values, int start, int step, Section first, Section second) {
-    double first1 = 0;
-    double first2 = 0;
-    double second1 = 0;
-    double second2 = 0;
+    double firstState1 = 0;
+    double firstState2 = 0;
+    double secondState1 = 0;
+    double secondState2 = 0;
     for (int i = start; i >= 0 && i < values.length; i += step) {
       double in = values[i];
-      double middle = first.b0 * in + first1;
-      first1 = first.b1 * in + first2 - first.a1 * middle;
-      first2 = first.b0 * in - first.a2 * middle;
-      double out = second.b0 * middle + second1;
-      second1 = second.b1 * middle + second2 - second.a1 * out;
-      second2 = second.b0 * middle - second.a2 * out;
+      double middle = first.b0 * in + firstState1;
+      firstState1 = first.b1 * in + firstState2 - first.a1 * middle;
+      firstState2 = first.b0 * in - first.a2 * middle;
+      double out = second.b0 * middle + secondState1;
+      secondState1 = second.b1 * middle + secondState2 - second.a1 * out;
+      secondState2 = second.b0 * middle - second.a2 * out;
       values[i] = out;
     }
   }
