@@ -13,7 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The first rows of a table that match its header, used to infer its layout.
+/// The first data rows of a table of vital signs, kept in memory so that the role of each column
+/// (time, person or measurement) can be inferred from its cells. Rows that don't fit the header are
+/// left out.
 ///
 /// @param lines the line number of each row in the file
 record Sample(String file, List<Heading> headings, List<List<String>> rows, List<Long> lines) {
@@ -54,7 +56,8 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
     return columns().filter(i -> heading(i).matches(names)).boxed().toList();
   }
 
-  /// Returns the index of the column that a template refers to by `name`.
+  /// Returns the index of the column that a template (the analysis settings) refers to by `name`.
+  /// An exact match wins over one that ignores case, punctuation or the unit.
   int indexOfColumn(String name) {
     return IntStream.concat(
             columns().filter(i -> heading(i).written().equals(name)),
@@ -88,9 +91,11 @@ record Sample(String file, List<Heading> headings, List<List<String>> rows, List
     return distinctCount(column) * 2 <= rows.size() && cells(column).noneMatch(String::isEmpty);
   }
 
-  /// Whether this column tells apart rows that have the same time and series (person, key and
-  /// channel). Without the column, the distinct combinations of time and series must number at most
-  /// 80% of the distinct rows. With it, they must number at least 95%.
+  /// Whether this column tells apart rows that would otherwise look like the same measurement,
+  /// because they have the same time and belong to the same time series (the same person, vital
+  /// sign and any other identifying columns in `header`). Without the column, the distinct
+  /// combinations of time and series must number at most 80% of the distinct rows. With it, they
+  /// must number at least 95%.
   ///
   /// For example, 100 rows hold two beds' readings at the same 50 times. The time alone gives 50
   /// combinations (50%), and the time with the `bed` column gives 100 (100%), so `bed` qualifies.

@@ -33,6 +33,9 @@ public final class TableRedaction {
     try (Rows rows = table.open()) {
       Rows.Line first = rows.nextFilled(checkCancelled);
       List<String> names = layout.table().names();
+      // First check the columns. None may identify a person or a series of measurements (the key
+      // columns), there must be a time, and the template must know every remaining column. The
+      // first non-empty line must be the header, which shows that there are no title lines.
       boolean anonymous =
           header.person().isEmpty()
               && header.key().isEmpty()
@@ -42,6 +45,8 @@ public final class TableRedaction {
                       column -> template.findByNameOrAlias(header.names().get(column)).isPresent())
               && first != null
               && first.cells().stream().limit(names.size()).toList().equals(names);
+      // Then check the lines. Each must lie above the data (the header and its row of units),
+      // repeat the header, or hold a measurement.
       for (Rows.Line row = first;
           anonymous && row != null && row.number() <= maxLines;
           row = rows.nextFilled(checkCancelled)) {
@@ -57,6 +62,9 @@ public final class TableRedaction {
   /// Whether a row contains only known measurements. A row fails if it has no time, because it may
   /// be the title or header of another export. It also fails if it has a cell beyond the last
   /// heading or names an unknown measurement, because such cells could hold names.
+  ///
+  /// Only a table with one row per measurement names the measurement in a cell. `header.channel()`
+  /// is the index of that cell, or -1 for any other table.
   private static boolean isMeasurement(List<String> cells, Header header, Template template) {
     return cells.size() > Math.max(Collections.max(header.time().columns()), header.channel())
         && TableStart.isValue(header.time().text(cells))

@@ -14,9 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Everything that was read from a table in order to decide what its columns mean: the title, a
-/// sample of rows, the header and the column profiles.
+/// Everything that was read from a table of vital signs in order to decide what its columns mean.
 ///
+/// @param template the analysis settings, which list the known vital signs
+/// @param title the metadata in the lines above the header, such as a sampling rate
+/// @param header says which columns hold the time and the person
+/// @param scanner holds statistics about the cells of each remaining column
 /// @param measurementColumns the columns that hold measurements, if the table is *wide* (it has one
 ///   column per vital sign). These are the columns that have no role such as time or person, and
 ///   are not IDs or additional times
@@ -30,6 +33,8 @@ record TableScan(
     List<Integer> measurementColumns) {
   private static final int MAX_COLUMNS_WITH_HINT = 20;
   private static final int MIN_LINES = 2000;
+
+  /// Maps an abbreviation to the names of other columns that change its meaning. See `isHomonym`.
   private static final Map<String, Pattern> HOMONYMS =
       Map.of("hf", Pattern.compile("lf"), "pr", Pattern.compile("qrs.*|qtc?"));
 
@@ -41,6 +46,9 @@ record TableScan(
     var scanner = new TableScanner(table, header, template);
     scanner.read(table.start().lastLine() + MIN_LINES, depth, cancellationCheck);
     List<Integer> unassignedColumns = header.unassignedColumns();
+    // The last argument selects the measurement columns. A column that counts elapsed time is never
+    // one. Any other column is one unless `isAuxiliary` rejects it. That test is skipped if the
+    // column is the only candidate, or if the template lists it as a numeric column.
     return new TableScan(
         table,
         template,
@@ -80,8 +88,9 @@ record TableScan(
     return table.file();
   }
 
-  /// Returns the file's name as a hint for a column, if that column is the only numeric one and has
-  /// an uninformative name.
+  /// Returns the file's name, without its extensions, as a hint for a column that is the only
+  /// numeric one and has an uninformative name. For example, the column `value` in `spo2.csv.gz`
+  /// gets the hint `spo2`.
   Optional<String> fileNameHint(int column) {
     return measurementColumns.size() < MAX_COLUMNS_WITH_HINT
             && sample.heading(column).hasGenericName()
@@ -108,7 +117,8 @@ record TableScan(
   }
 
   /// Returns the time unit of a column if its values could be RR intervals (the times between
-  /// heartbeats).
+  /// heartbeats). Most values must lie between 0.25 and 2 seconds, and the heading must not state a
+  /// known unit other than a unit of time.
   Optional<TimeFormat> intervalUnit(int column) {
     ColumnProfile profile = scanner.column(column);
     Optional<String> unit = sample.heading(column).unit().flatMap(Units::canonical);
@@ -122,6 +132,8 @@ record TableScan(
   }
 
   /// Returns the columns that could contain RR intervals, starting with those whose names say so.
+  /// Besides having plausible values, a column must be named as RR intervals, have a generic name
+  /// and more than one distinct value, or be the table's only measurement column.
   List<Integer> rrIntervalCandidates() {
     return numericColumns().stream()
         .filter(i ->

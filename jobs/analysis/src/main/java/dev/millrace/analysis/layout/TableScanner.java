@@ -57,8 +57,10 @@ final class TableScanner {
     }
   }
 
-  /// Whether reading can stop. A table with one row per measurement may introduce a new item in any
-  /// row, so at depth `COMPLETE` it is read to the end.
+  /// Whether reading can stop. The decimal mark and the time format must be known, which is enough
+  /// at depth `QUESTIONS`. At depth `COMPLETE`, the type of every column must be known too, and
+  /// only a *wide* table (one column per vital sign) can stop early. A table with one row per
+  /// measurement may introduce a new item in any row, so it is read to the end.
   private boolean canStopReading(Layout.Depth depth) {
     return decimal.settled()
         && (timeFormatGiven || clock.hasSeenEnoughRows())
@@ -87,6 +89,8 @@ final class TableScanner {
     }
   }
 
+  /// Adds a cell to its profile, and passes any number in it to the detection of the decimal mark.
+  /// Once the profile is full, the cell is used only for the decimal mark.
   private void add(long line, String cell, ColumnProfile profile) {
     if (profile.hasEnoughCells()) {
       if (!decimal.settled() && Numbers.isNumber(cell)) {

@@ -20,8 +20,8 @@ import java.util.Optional;
 /// @param preview present only if the file is a table whose columns were identified
 public record TemplateProposal(
     Template template, List<FormatQuestion> questions, Optional<Preview> preview) {
-  /// If a table has more columns than this, those without rules are omitted to keep the template
-  /// small enough.
+  /// If a table has more columns than this, those without rules (limits or an early warning score)
+  /// are omitted to keep the template small enough.
   private static final int MAX_COLUMNS = 256;
 
   /// Proposes a template by filling in the settings that `given` lacks from the file's detected
@@ -40,6 +40,10 @@ public record TemplateProposal(
     }
   }
 
+  /// Builds a template that states everything that was detected. The decimal mark is left out if
+  /// the user must still be asked about it. A *wide* table, which has one column per vital sign,
+  /// gets a list of those columns. A table with one row per measurement instead gets the names of
+  /// the columns that hold each measurement's name, value and unit.
   private static Template complete(Layout layout) {
     Template given = layout.template();
     Header header = layout.header();
@@ -82,6 +86,8 @@ public record TemplateProposal(
         given.files());
   }
 
+  /// Returns the template's entries for a wide table. If a vital sign was recognized under a name
+  /// that the template doesn't list, the file's name for it is added as an alias.
   private static List<Column> columns(List<Field> fields) {
     return fields.stream()
         .filter(field -> field.hasRules() || fields.size() <= MAX_COLUMNS)
@@ -92,6 +98,9 @@ public record TemplateProposal(
         .toList();
   }
 
+  /// Returns the template's `clock` settings. These can name one time column, or a date column and
+  /// a time column. A time that is split in another way, such as into year, month and day columns,
+  /// can't be stated.
   private static Template.Timing clock(Layout layout) {
     Optional<Template.Timing> given = layout.template().clock();
     TimeColumns time = layout.header().time();

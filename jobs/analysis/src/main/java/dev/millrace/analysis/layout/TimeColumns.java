@@ -28,6 +28,8 @@ import java.util.stream.Stream;
 public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   static final TimeColumns NONE = new TimeColumns(List.of(), List.of());
 
+  /// Matches a *plain* name, which clearly means the time of the row, such as `time`, `timestamp`
+  /// or `seconds`. Names are matched in lower case, without spaces or punctuation.
   private static final Pattern PLAIN_TIME_NAME =
       Pattern.compile(
           "(?:elapsed|chart|local|utc|event|date(?:and)?)?time(?:stamp)?(?:utc|local|ms|s|sec|seconds|min)?"
@@ -69,6 +71,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
     return heading.matches(PLAIN_TIME_NAME);
   }
 
+  /// Returns a row's time as a single text, or an empty string if any part of it is missing.
   public String text(List<String> cells) {
     if (columns.size() == 1) {
       return cells.get(columns.getFirst());
@@ -87,6 +90,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
           .append(cell)
           .append(suffixes.get(i));
     }
+    // A date cell may end in a midnight time of its own: `2024-03-01 00:00:00` and `08:15` must
+    // give `2024-03-01 08:15`.
     return text.toString().replace(" 00:00:00 ", " ");
   }
 
@@ -110,6 +115,9 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   /// @param stated the template's `clock` settings
   static TimeColumns find(Sample sample, Optional<Template.Timing> stated) {
     Optional<Integer> statedDate = stated.flatMap(Template.Timing::date).map(sample::indexOfColumn);
+    // Find the date column, or -1: the first column of dates that have no time of day, or only
+    // midnight. Its name must not suggest another date, such as a date of birth (`Term.OTHER`).
+    // Cells that are plain numbers count as dates only if the name says that they are.
     int date =
         statedDate.orElseGet(() ->
             sample
@@ -125,6 +133,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
                             || !sample.mostCellsMatch(i, Numbers::isNumber)))
                 .findFirst()
                 .orElse(-1));
+    // Pairs column `i` with the date column if the template names the date column, or if `i` holds
+    // times of day. Otherwise `i` stands alone.
     IntFunction<TimeColumns> withDate =
         i -> of(statedDate.isPresent() || (i != date && hasTimesOfDay(sample, i)) ? date : -1, i);
     Optional<String> name = stated.flatMap(Template.Timing::column);
@@ -146,14 +156,16 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
                   && !sample.mostCellsMatch(i, cell -> DateText.timeOfDay(cell) >= 0);
           scores.put(time, score(sample, i) + (digitsJoinedToDate ? 3 : 0));
         });
+    // A time that is split across columns scores 10, or 7 if it has only a day count and an hour.
     findSplitTime(sample, date)
         .ifPresent(parts ->
             scores.put(
                 parts, parts.columns().size() > 2 || !parts.suffixes().contains(DAYS) ? 10 : 7));
     long maxDistinctTimes =
         scores.keySet().stream().mapToLong(time -> time.distinctTimeCount(sample)).max().orElse(0);
-    // Prefer a candidate that has many distinct times over a coarser one. A coarser candidate that
-    // includes the date can still win, because its score is already high.
+    // Prefer a candidate that has many distinct times over a coarser one. It gains 6 if it has more
+    // than half as many as the finest candidate, and loses 3 if its time never changes. A coarser
+    // candidate that includes the date can still win, because its score is already high.
     scores.replaceAll((time, score) ->
         score
             + (time.distinctTimeCount(sample) * 2 > maxDistinctTimes
@@ -226,6 +238,9 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
     boolean namesSomethingElse =
         NameWords.of(heading.withUnitFromName().name()).has(NameWords.Term.OTHER)
             || words.mayMeanRrIntervals();
+    // The name scores 4 if it clearly means the time, and 0 if it suggests something else, such as
+    // `admission time`. Otherwise it scores 3 if it contains a word for a time or date, and 2 for
+    // weaker evidence.
     int nameScore =
         hasPlainName(heading)
                 || countsElapsedTime(sample, column)
@@ -242,6 +257,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
               column, cell -> Stream.ofNullable(DateText.parse(cell)).anyMatch(DateText::timed));
       boolean dateOnly =
           !timed && sample.mostCellsMatch(column, cell -> DateText.parse(cell) != null);
+      // A date with a time of day (`timed`) adds 8, a date alone 3, and any other time 7.
       return namesSomethingElse ? (dateOnly ? 0 : 1) : nameScore + (timed ? 8 : dateOnly ? 3 : 7);
     }
     if (!hasPlainName(heading)
@@ -268,6 +284,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
             && sample.headings().size() > 1
             && sample.rows().size() >= MIN_RISING_ROWS
             && sample.shareOfSteps(column, step -> step > 0) > 0.95;
+    // Values such as 1, 2, 3 are row numbers, unless they are large enough to be Unix timestamps.
     return rises
             && !namesSomethingElse
             && words.vitalSign().isEmpty()
@@ -299,6 +316,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
   ///
   /// @param date the index of the date column, or -1 if there is none
   private static Optional<TimeColumns> findSplitTime(Sample sample, int date) {
+    // The column indexes of the year, month, day, hour, minute and second, with -1 for each missing
+    // component.
     List<Integer> parts =
         COMPONENT_NAMES.stream()
             .map(name ->
@@ -317,6 +336,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
         new ArrayList<>(calendar ? List.of("-", "-", " ") : date < 0 ? List.of() : List.of(" "));
     List<Integer> time =
         parts.stream().skip(HOUR_COMPONENT_INDEX).takeWhile(column -> column >= 0).toList();
+    // With neither a date column nor a month column, a `day` column may be a running day count.
     if (date < 0 && parts.get(1) < 0 && !time.isEmpty()) {
       for (int day : sample.columnsNamed(DAY_COUNT)) {
         if (countsDays(sample, day, time.getFirst())) {
@@ -326,6 +346,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
         }
       }
     }
+    // Join the components with colons, and pad the missing ones: hour 8 alone gives `8:00:00`.
     for (int i = 0; i < time.size(); i++) {
       columns.add(time.get(i));
       suffixes.add(i + 1 < time.size() ? ":" : ":00".repeat(2 - i));

@@ -51,6 +51,9 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
     boolean hasNoTimeColumn = time.columns().isEmpty();
     boolean rowsAreBeatIntervals =
         stated.flatMap(Template.Timing::rate).equals(Optional.of(Template.BEATS));
+    // Look for a column of RR intervals (times between heartbeats) whose running sum gives the time
+    // of each row. It is used if the template says so. It is also used if its name suggests RR
+    // intervals and the table has no time column, no rate in its title lines and no waveform.
     Optional<Integer> intervals =
         scan.rrIntervalCandidates().stream()
             .filter(i ->
@@ -69,6 +72,7 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
           0);
     }
     String format = hasNoTimeColumn ? TimeFormat.SAMPLES.word() : format(scan, rate, warnings);
+    // In the format `SAMPLES`, a row has only a sample number, so the sampling rate must be known.
     if (format.equals(TimeFormat.SAMPLES.word())) {
       if (rate.isEmpty()) {
         throw new AmbiguousFileException(scan.file(), rateQuestion(scan));
@@ -92,6 +96,7 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
   private static String format(TableScan scan, OptionalDouble rate, Consumer<String> warnings) {
     TimeFormatDetector times = scan.scanner().clock();
     Heading heading = scan.sample().heading(scan.header().time().columns().getLast());
+    // If the heading has no unit, use what is left of its name: `elapsedtimems` gives `ms`.
     String unit =
         heading
             .withUnitFromName()
@@ -118,6 +123,8 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
             warnings));
   }
 
+  /// Whether the table holds a waveform, such as an ECG. It does if the template names an ECG lead,
+  /// or if a frequently changing column is named like a waveform and not like a vital sign.
   private static boolean hasWaveformColumn(TableScan scan) {
     return scan.template().lead().isPresent()
         || scan.numericColumns().stream()
@@ -129,6 +136,9 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
                         || scan.sample().heading(i).matches(WAVEFORM_NAME)));
   }
 
+  /// Builds the question that asks the user for the sampling rate. Slow rates are suggested unless
+  /// the table holds a waveform. Fast rates are suggested if it holds one, or if the template knows
+  /// none of its numeric columns.
   private static FormatQuestion rateQuestion(TableScan scan) {
     if (scan.header().isWide() && scan.numericColumns().isEmpty()) {
       throw new UnreadableTableException(
@@ -174,6 +184,8 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
             .anyMatch(i ->
                 Column.normalizeName(sample.heading(i).written())
                     .matches(".*(?:utc|gmt)(?:time(?:stamp)?)?"));
+    // The last argument scales times that are read as seconds, if the heading states a shorter
+    // tick. For example, the unit `s/256` gives 1/256.
     var clock =
         new RowClock(
             basis,

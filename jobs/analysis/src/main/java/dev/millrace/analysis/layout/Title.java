@@ -83,6 +83,8 @@ record Title(
                     .toList()));
   }
 
+  /// Extracts the metadata from title lines. The sampling rate comes from a labelled rate, or else
+  /// from any frequency in Hz, or else from the time between samples.
   private static Title ofLines(List<String> lines) {
     OptionalDouble rate =
         find(lines, RATE)
@@ -121,6 +123,10 @@ record Title(
   /// Parses the preamble of a wristband export, whose first row begins with the start time. If all
   /// cells of that row are the same, the second row holds the sampling rate. Otherwise the rest of
   /// the first row holds column names, and the first column is the time in seconds.
+  ///
+  /// For example, the rows `1700000000,1700000000` and `32,32` mean that two signals start at that
+  /// Unix time, with 32 samples per second. The row `1700000000,IBI` gives the same start, and the
+  /// columns `Time [s]` and `IBI`.
   private static Optional<Title> parseWristbandPreamble(TableStart table) {
     if (!table.names().isEmpty() || table.data().size() < 2) {
       return Optional.empty();

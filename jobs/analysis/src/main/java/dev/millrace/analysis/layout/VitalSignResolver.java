@@ -58,6 +58,7 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
                     .findByNameOrAlias(withoutUnit(heading).name())
                     .filter(
                         column -> !words.has(NameWords.Term.OTHER) || !hasBuiltInRange(column)));
+    // Split a blood pressure that is written as `120/80` or, in the second test, as `120;80`.
     if (profile.pressureParts() > 0
         && listed.isEmpty()
         && !words.has(NameWords.Term.OTHER)
@@ -89,6 +90,7 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
                 ? oxygen(heading, found.orElseThrow(), profile, listed.isPresent())
                 : plain(heading, profile));
       }
+      // A column named only `O2` whose values are 80 to 100 is more likely the oxygen saturation.
       found = template.findByNameOrAlias("SpO2");
       listed = Optional.empty();
       nameIsCertain = false;
@@ -103,6 +105,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
     Optional<Field> field = inUnit(heading, found.get(), profile, listed.isPresent());
     boolean ambiguous =
         listed.isEmpty() && words.has(NameWords.Term.RR) && profile.values().count() > 0;
+    // If the name is in doubt, the values decide. They must be typical of the vital sign or, except
+    // for the ambiguous name `RR`, at least plausible for a critically ill person.
     if (field.isEmpty()
         || ((!nameIsCertain || ambiguous)
             && !isTypical(field.get(), profile)
@@ -187,6 +191,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
                   .formatted(heading.name(), yesOrNo ? "no oxygen" : "a nasal cannula")));
     }
     OxygenUnit unit = OxygenUnit.of(heading.name(), heading.unit());
+    // An unlisted column of numbers, such as a flow rate, becomes a numeric column under its own
+    // name. Any other column takes the template's name and type.
     Column rules =
         !listed && profile.onlyNumbers()
             ? column
@@ -224,6 +230,8 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
         vitalSign.withNameAndUnit(
             vitalSign.name(), vitalSign.unit().or(heading::unit), limit -> limit);
     String expected = column.unit().flatMap(Units::canonical).orElse("");
+    // Assume the expected unit if the heading has no known one. Seconds count only for a listed
+    // column.
     String unit =
         written
             .flatMap(Units::canonical)
@@ -281,6 +289,7 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
       return Optional.empty();
     } else if (hasBuiltInRange(vitalSign)
         && profile.mostValuesMatch(value -> !vitalSign.isPossibleValue(value) || value == 1)) {
+      // The value 1 counts as impossible here, because it may be a fraction that means 100%.
       Column unconverted = column;
       return inferredScale(heading, vitalSign, column, profile)
           .map(it -> new Field(heading.written(), unconverted, Field.Use.VALUES, it, listed));
@@ -375,7 +384,9 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
     };
   }
 
-  /// Whether a value is typical of a vital sign.
+  /// Whether a value is typical of a vital sign. The sign is identified by its parameter in NEWS2
+  /// (the National Early Warning Score). Signs that NEWS2 doesn't score, such as the diastolic
+  /// pressure, share one range.
   static boolean isTypical(Column vitalSign, double value) {
     return switch (vitalSign.news2().orElse(null)) {
       case PULSE -> value >= 30 && value <= 220;

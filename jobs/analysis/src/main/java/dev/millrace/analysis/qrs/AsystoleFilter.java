@@ -30,6 +30,9 @@ final class AsystoleFilter {
 
   /// Filters the waves of the next block, returning those that are beats.
   List<Candidate> keepBeats(List<Candidate> waves, LeadSamples samples) {
+    // There are three passes, from the innermost call outward. The first handles a standstill that
+    // began in the previous block. The second judges weak waves against the beats before them, and
+    // the third, on the reversed list, against the beats after them.
     List<Candidate> beats =
         new ArrayList<>(
             filterWeakRuns(
@@ -73,6 +76,8 @@ final class AsystoleFilter {
       while (to < waves.size() && isWeak(waves.get(to), modelBeats)) {
         to++;
       }
+      // The waves from `from` up to `to` are weak. Test them only if removing them would leave a
+      // pause. Otherwise keep them or, if there are none, keep the one strong wave at `from`.
       if (to > from
           && Math.abs(
                   waves.get(Math.min(to, waves.size() - 1)).seconds()

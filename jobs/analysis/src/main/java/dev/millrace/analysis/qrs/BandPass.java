@@ -5,7 +5,8 @@ package dev.millrace.analysis.qrs;
 final class BandPass {
   private BandPass() {}
 
-  /// The coefficients of a second-order section, from the bilinear transform.
+  /// The coefficients of a second-order section (a biquad), from the bilinear transform. The usual
+  /// coefficient `b2` is omitted because it equals `b0`.
   private record Section(double b0, double b1, double a1, double a2) {
     static Section of(boolean highPass, double cornerHertz, double hertz) {
       double k = StrictMath.tan(Math.PI * Math.min(cornerHertz / hertz, 0.45));
@@ -30,6 +31,8 @@ final class BandPass {
     return result;
   }
 
+  /// Filters `values` in place through both sections, moving forward if `step` is 1 and backward if
+  /// it is -1. Each section is in transposed direct form II, and has two state variables.
   private static void run(double[] values, int start, int step, Section first, Section second) {
     double firstState1 = 0;
     double firstState2 = 0;

@@ -136,6 +136,8 @@ final class BeatDetector {
     return Math.min(HIGHEST_SCORE, StrictMath.log(ratio));
   }
 
+  /// Prepares the second pass. Each candidate is scored again by comparing its strength, shape and
+  /// sharpness with those of the nearby `beats` from the first pass.
   private void rescoreUsing(List<Candidate> beats) {
     double[] strengths = beats.stream().mapToDouble(Candidate::strength).toArray();
     double[] levels = Medians.lowerOfMediansBeforeAndAfter(strengths, NEARBY_BEATS);
@@ -146,6 +148,7 @@ final class BeatDetector {
     int near = 0;
     for (int i = 0; i < scores.length; i++) {
       Candidate candidate = candidates.get(i);
+      // Advance `near` to the beat that is closest to the candidate.
       while (near + 1 < beats.size()
           && beats.get(near).seconds() + beats.get(near + 1).seconds() < 2 * candidate.seconds()) {
         near++;
@@ -201,6 +204,8 @@ final class BeatDetector {
           bestDistantPredecessor = oldest;
         }
       }
+      // Choose the best way to reach `i`: as the block's first beat, after the best distant
+      // candidate, or after one of the recent candidates.
       double total = -pauseCost(seconds, i);
       previous[i] = -1;
       if (bestDistantPredecessor >= 0
@@ -218,6 +223,7 @@ final class BeatDetector {
         }
       }
       totals[i] = total + scores[i];
+      // If `i` is the last beat, the rest of the block counts as a pause.
       double atEnd = totals[i] - pauseCost(samples.seconds() - seconds, i);
       if (atEnd > bestTotal) {
         bestTotal = atEnd;
@@ -245,10 +251,13 @@ final class BeatDetector {
           (SHORT_WEIGHT + NOISY_SHORT_WEIGHT * noise)
               * logAboveOne(SHORT_INTERVAL_RATIO * intervals[to] / seconds);
     }
+    // `second` may be the T wave of `first`. The penalty applies in full up to `T_WAVE_SECONDS`,
+    // and fades to zero at `T_WAVE_END_SECONDS`.
     if (seconds < T_WAVE_END_SECONDS && !waveFilter.isBeatAfter(second, first)) {
       double weight = (T_WAVE_END_SECONDS - seconds) / (T_WAVE_END_SECONDS - T_WAVE_SECONDS);
       cost += MINOR_WEIGHT * Math.min(1, weight) * minorWavePenalty(second, first);
     }
+    // `first` may be the P wave of `second`.
     if (seconds < P_WAVE_SECONDS) {
       cost += MINOR_WEIGHT * minorWavePenalty(first, second);
     }

@@ -6,7 +6,9 @@ import java.util.stream.IntStream;
 /// The typical shape of a set of reference heartbeats and their P waves. It is used to decide
 /// whether much weaker waves in the same ECG lead are small beats, or only P waves or noise.
 ///
-/// A wave's *frequency* is `Shape.equivalentHertz`, which is higher for narrower waves.
+/// In an ECG, a small P wave precedes each beat, and a broad T wave follows it. A wave's *strength*
+/// measures how steep its slopes are. Its *frequency* is `Shape.equivalentHertz`, which is higher
+/// for narrower waves.
 final class BeatModel {
   /// Correlation thresholds. Waves are considered to be of one kind if their correlation with their
   /// median shape reaches `SAME_KIND_CORRELATION`. A wave has the same form as the reference beats
@@ -57,9 +59,14 @@ final class BeatModel {
   private static final double T_WIDTH_SECONDS = 0.26;
   private static final int NEARBY_WAVES = 9;
 
+  /// The median strength of the reference beats.
   final double strength;
+
   private final Shape medianBeatShape;
+
+  /// The median shape of the reference beats in the unfiltered signal.
   private final Shape unfiltered;
+
   private final boolean trusted;
 
   /// The median shapes of the signal from 100 to 340 ms before the reference beats, in steps of 5
@@ -121,6 +128,7 @@ final class BeatModel {
     Shape raw = median(nearby, samples, 0, P_WIDTH_SECONDS);
     double likeBeat =
         Math.max(shape.correlation(medianBeatShape), wave.shape().correlation(medianBeatShape));
+    // Rule 2: the waves are close to a reference P wave, and resemble it more than they do a beat.
     if (pWaveShapes.stream()
         .anyMatch(p ->
             p.distance(raw) < MAX_P_WAVE_DISTANCE
@@ -148,6 +156,8 @@ final class BeatModel {
     return Shape.median(waves.stream().map(Candidate::shape).toList());
   }
 
+  /// Returns the median shape of the unfiltered signal in a window centred `afterSeconds` after
+  /// each wave, or before it if that value is negative.
   private static Shape median(
       List<Candidate> waves, LeadSamples samples, double afterSeconds, double widthSeconds) {
     return Shape.median(

@@ -10,6 +10,10 @@ import java.util.stream.IntStream;
 /// to recognize ventricular beats. Width is measured by frequency (`Shape.equivalentHertz`): the
 /// lower the frequency, the wider the beat.
 ///
+/// A normal beat starts in the atria, so it follows a small P wave and is usually narrow. A
+/// ventricular beat is wide and has no P wave. A bundle branch block (a conduction delay) also
+/// widens the beats, but they keep their P waves.
+///
 /// @param shape the median shape of the beats
 /// @param before the median shape just before the beats, where a P wave would be
 /// @param scatter the median difference (`Shape.distance`) between the beats and `shape`
@@ -120,6 +124,8 @@ record BeatTemplate(
                 > MIN_P_SHARE);
   }
 
+  /// Returns how far the signal at `seconds` lies above the higher of its values `P_HALF_SECONDS`
+  /// earlier and later. The result is positive only near a peak.
   private static double prominence(LeadSamples samples, double seconds) {
     return samples.smoothedAt(seconds)
         - Math.max(

@@ -28,14 +28,21 @@ final class Blocks {
   private final double hertz;
   private final int downsamplingFactor;
   private final QrsFinder.Listener listener;
+
+  /// The downsampled samples, indexed by lead and then by position. Each is the sum of
+  /// `downsamplingFactor` input samples.
   private final double[][] block;
+
   private final List<AsystoleFilter> asystoleFilter;
+
+  /// The most recent shape of a normal beat in each lead, carried over from block to block.
   private final Map<Integer, BeatTemplate> lastNormalTemplates = new HashMap<>();
+
   private final int marginSamples;
   private int samplesInBlock;
   private int samplesInCurrentSum;
 
-  /// The number of the first sample in the block.
+  /// The number of the first sample in the block, counted before downsampling.
   private long start;
 
   /// Beats and gaps before this time have already been passed to the listener.
@@ -105,6 +112,9 @@ final class Blocks {
     reportedUntilSeconds = 0;
   }
 
+  /// Reports the beats of a full block, except for those in its last margin. The last two margins
+  /// then become the start of the next block. For example, the first block covers 0 to 300 seconds
+  /// and reports up to second 285. The next one starts at second 270 and reports from second 285.
   private void endBlock() {
     detect((start + (long) (samplesInBlock - marginSamples) * downsamplingFactor) / hertz);
     int dropped = samplesInBlock - 2 * marginSamples;
@@ -115,6 +125,8 @@ final class Blocks {
     samplesInBlock -= dropped;
   }
 
+  /// Finds the block's beats, and passes those before `untilSeconds` to the listener in time order.
+  /// Periods in which the signal only oscillates are reported between them, as gaps.
   private void detect(double untilSeconds) {
     List<Lead> leads = new ArrayList<>();
     for (double[] samples : block) {
@@ -123,6 +135,7 @@ final class Blocks {
               new LeadSamples(Arrays.copyOf(samples, samplesInBlock), hertz / downsamplingFactor),
               asystoleFilter.get(leads.size())));
     }
+    // A downsampled sample lies at the midpoint of the input samples that it combines.
     double startSeconds = (start + (downsamplingFactor - 1) / 2.0) / hertz;
     Deque<Oscillations.Span> spans = new ArrayDeque<>(Oscillations.find(leads, startSeconds));
     for (Qrs beat :
@@ -138,6 +151,7 @@ final class Blocks {
             .precedesPossibleEarlyBeat(beat.seconds() - startSeconds)) {
           listener.possibleEarlyBeat();
         }
+        // Skip a little past the beat, so that the next block doesn't report it a second time.
         reportedUntilSeconds = beat.seconds() + BeatDetector.REFRACTORY_SECONDS * 0.75;
       }
     }

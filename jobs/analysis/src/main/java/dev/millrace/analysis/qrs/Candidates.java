@@ -68,6 +68,7 @@ final class Candidates {
     double[] backgrounds = new double[windows];
     measureWindows(maxima, backgrounds);
     int polarity = polarity(maxima);
+    // A window without any signal gets the block's median peak, so that it doesn't lower the level.
     double medianPeak = Medians.of(Arrays.stream(maxima).filter(peak -> peak > 0).toArray());
     Arrays.setAll(maxima, i -> maxima[i] > 0 ? maxima[i] : medianPeak);
     double[] levels = Medians.lowerOfMediansBeforeAndAfter(maxima, LEVEL_WINDOWS);
@@ -143,6 +144,8 @@ final class Candidates {
     return votes >= 0 ? 1 : -1;
   }
 
+  /// Whether the envelope has its maximum within `PEAK_SECONDS` at this index (the first index, in
+  /// a tie), and is lower by the factor `PROMINENCE` somewhere within three times that distance.
   private boolean isPeak(int index) {
     double value = envelope[index];
     int last = envelope.length - 1;
@@ -188,6 +191,7 @@ final class Candidates {
     return Math.sqrt(sum);
   }
 
+  /// Returns the index of the highest (`sign` 1) or lowest (`sign` -1) sample near a peak.
   private int extreme(int peak, int sign) {
     int reach = toSampleCount(SEARCH_SECONDS);
     int best = peak;

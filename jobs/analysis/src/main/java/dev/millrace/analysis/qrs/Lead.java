@@ -53,8 +53,13 @@ final class Lead {
   /// The correlation of each beat with the nearby beats that resemble it most.
   private final double[] similarity;
 
+  /// For each beat, the median strength (steepness of the slopes) of the beats around it.
   private final double[] strengths;
+
+  /// The noise in each second of the block.
   private final double[] noise;
+
+  /// For each beat, the typical interval between the beats around it.
   private final double[] usualIntervals;
 
   /// The samples between the beats that have steep slopes.
@@ -137,10 +142,13 @@ final class Lead {
       return false;
     }
     int before = times[near] < seconds ? near : near - 1;
+    // Before this lead's first beat or after its last one, there is a beat on only one side. The
+    // detection is refuted if that beat is clear, and too close for the next one to be due.
     if (before < 0 || before + 1 == times.length) {
       return isClear(near)
           && MAX_INTERVAL_RATIO * Math.abs(seconds - times[near]) < usualIntervals[near];
     }
+    // Check for bigeminy. `due` is where the detection would recur in a neighbouring cycle.
     for (int cycle = Math.max(0, before - 1); cycle <= before + 1; cycle++) {
       double due = times[cycle] + seconds - times[before];
       if (cycle != before
@@ -209,6 +217,10 @@ final class Lead {
         : next;
   }
 
+  /// Returns the noise in each second, and fills `steepSamples`.
+  ///
+  /// @param envelope the steepness of the signal at each sample. This method sets it to zero around
+  ///   each beat, so that only the slopes between the beats remain
   private double[] measureNoise(double[] envelope) {
     for (double seconds : times) {
       int from = samples.index(seconds - BEAT_SECONDS);

@@ -93,6 +93,9 @@ final class LeadChoice {
     for (int lead = 0; lead < totals.length; lead++) {
       totals[lead] = costs(lead);
     }
+    // Forward pass: turn `totals[lead][second]` into the cost of the cheapest path that ends there,
+    // by either staying on the lead or switching from the previous second's cheapest lead.
+    // `leadPerSecond` temporarily holds the lead with the lowest total in each second.
     for (int second = 0; second < leadPerSecond.length; second++) {
       for (int lead = 0; lead < totals.length; lead++) {
         if (second > 0) {
@@ -104,6 +107,7 @@ final class LeadChoice {
         }
       }
     }
+    // Backward pass: use the same lead as in the following second, unless a switch is cheaper.
     for (int second = leadPerSecond.length - 2; second >= 0; second--) {
       if (totals[leadPerSecond[second + 1]][second]
           <= totals[leadPerSecond[second]][second] + SWITCH_COST) {

@@ -15,7 +15,8 @@ final class LeadSamples {
 
   final double hertz;
 
-  /// The unfiltered samples. A missing sample has the value of the one before.
+  /// The unfiltered samples, shifted so that they start at 0, as `BandPass` requires. A missing
+  /// sample has the value of the one before.
   final double[] samples;
 
   /// The samples with baseline wander and high-frequency noise filtered out.

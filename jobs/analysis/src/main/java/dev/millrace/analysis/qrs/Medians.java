@@ -44,6 +44,7 @@ public final class Medians {
     return medians;
   }
 
+  /// Returns, for each index `i`, the median of the `length` values that begin at `i + offset`.
   private static double[] moving(double[] values, int offset, int length) {
     Medians range = new Medians(length);
     double[] medians = new double[values.length];

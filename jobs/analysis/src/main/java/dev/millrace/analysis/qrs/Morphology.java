@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// During a long ventricular tachycardia, the abnormal beats become the usual shape, so they
 /// wouldn't deviate from it. They are therefore compared with normal beats from elsewhere in the
 /// block or from an earlier block. If no normal beats are available, the group is classified by its
-/// rate and width alone. See decision 226.
+/// rate and width alone. `docs/design/analysis.md` describes the method.
 final class Morphology {
   /// This many successive beats are compared with the same usual shape.
   private static final int GROUP_BEATS = 32;
@@ -82,7 +82,10 @@ final class Morphology {
   private final double[] deviations;
 
   private final double[] weights;
+
+  /// For each beat, the best correlation in any lead between its P wave region and the template's.
   private final double[] pWaveCorrelation;
+
   private final BitSet inWideTachycardia = new BitSet();
 
   private Morphology(List<Lead> leads, List<Chosen> beats) {
@@ -129,6 +132,8 @@ final class Morphology {
     return means;
   }
 
+  /// Returns the time of a beat as `lead` detected it, because each lead peaks at a slightly
+  /// different time. If `lead` missed the beat, returns its time in the lead that it came from.
   private static double secondsIn(Lead lead, Chosen beat) {
     int matchingBeat = lead.matchingBeat(beat.seconds());
     return matchingBeat < 0 ? beat.seconds() : lead.seconds(matchingBeat);
@@ -192,6 +197,7 @@ final class Morphology {
       } else if (normal.isEmpty()
           && groupTemplate.isUniform()
           && (matchesNormalShape || !groupTemplate.isWideTachycardia())) {
+        // The group looks normal, so later groups can be compared with it.
         latest = groupTemplate;
       }
     }
@@ -205,6 +211,8 @@ final class Morphology {
   ///   width. In that case, the beats that match it count as deviating
   private void compare(
       Lead lead, int beat, double seconds, BeatTemplate template, boolean byWidth) {
+    // A beat at the distance `limit` from the template has the deviation 1, above which its shape
+    // counts as unusual.
     double limit =
         Math.max(
             Math.max(OTHER_DISTANCE, TIMES_SCATTER * template.scatter()),
@@ -290,6 +298,8 @@ final class Morphology {
     return count == 0 ? new int[] {start} : models;
   }
 
+  /// Returns how much the beat at `seconds` differs from `shape`. Unless it already matches well,
+  /// the best match at slightly shifted times is used.
   private static double distance(LeadSamples samples, double seconds, Shape shape) {
     double distance = shape.distance(Shape.at(samples, seconds));
     return distance < OTHER_DISTANCE / 2

@@ -39,6 +39,8 @@ final class Oscillations {
   static List<Span> find(List<Lead> leads, double startSeconds) {
     List<Span> spans = new ArrayList<>();
     int windows = (int) ((leads.getFirst().samples.seconds() - WINDOW_SECONDS) / STEP_SECONDS) + 1;
+    // `first` is the first window of the current run of windows with a low leakage. The loop takes
+    // one extra step, with a leakage of 1, to close a run that reaches the end of the block.
     int first = 0;
     double lowestLeakage = 1;
     for (int window = 0; window <= windows; window++) {
@@ -83,6 +85,9 @@ final class Oscillations {
         && lead.seconds(beat) - lead.seconds(beat - 1) > 1 / LOWEST_HERTZ;
   }
 
+  /// Returns the leakage of one lead in the window that begins at `fromSeconds`, or 1 if the lead
+  /// is absent or its frequency is out of range. The frequency is estimated from the fact that a
+  /// sine wave's mean absolute slope is 2π times its frequency times its mean absolute value.
   private static double leakage(LeadSamples samples, double fromSeconds) {
     double[] wave = samples.wave;
     int from = samples.index(fromSeconds);

@@ -28,6 +28,9 @@ final class PacingSpikes {
 
   private PacingSpikes() {}
 
+  /// Whether a pacing spike precedes the beat at `seconds`. The sample with the largest bend in the
+  /// searched range is a spike if it stands out from the noise, is a narrow impulse, bends much
+  /// more than the beat after it, and isn't tiny compared with that beat.
   static boolean precedesBeat(LeadSamples samples, double seconds) {
     int halfWidth = (int) Math.max(1, HALF_WIDTH_SECONDS * samples.hertz);
     int from = samples.index(seconds - EARLIEST_SECONDS);

@@ -6,8 +6,9 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Removes P and T waves from the waves detected in one ECG lead. These waves are sometimes sharp
-/// enough to be mistaken for beats.
+/// Removes P and T waves from the waves detected in one ECG lead. Each heartbeat (a QRS complex) is
+/// normally preceded by a small P wave and followed by a broad T wave, and these are sometimes
+/// sharp enough to be mistaken for beats.
 ///
 /// Such a wave is called a *companion*. It accompanies successive beats at a constant time offset
 /// that is too short for the heart to beat again. For example, a blunt wave 0.25 s after every beat
@@ -178,6 +179,9 @@ final class PtWaveFilter {
     if (height(wave) > MIN_BEAT_HEIGHT_RATIO * height(beat) && isComplexAfter(wave, beat)) {
       return true;
     }
+    // Throughout the period of the expected T wave, the signal must lie on the opposite side of the
+    // baseline, as measured both before that period (`base`) and after it (at `FAR_SECONDS`).
+    // `height` is signed, so dividing by it makes the test work for either polarity.
     for (double after = OPPOSITE_FROM_SECONDS;
         after < OPPOSITE_TO_SECONDS;
         after += SAME_DISTANCE_SECONDS) {
@@ -187,6 +191,7 @@ final class PtWaveFilter {
         return false;
       }
     }
+    // The wave must be about as tall as the beat, and the signal must return to the baseline.
     return Math.abs(height) > SIMILAR_HEIGHT_RATIO * height(beat)
         && Math.abs(samples.at(seconds + FAR_SECONDS) - base)
             < MIN_T_HEIGHT_RATIO * Math.abs(height);
@@ -210,7 +215,9 @@ final class PtWaveFilter {
                     MIN_OWN_T_HEIGHT_RATIO / 2 * height(wave))));
   }
 
-  /// Whether the trace crosses the baseline soon after a wave, and returns.
+  /// Whether the trace overshoots to the opposite side soon after a wave's peak, and then returns.
+  /// It must pass both `baseline`, which was measured before the preceding beat, and `level`, the
+  /// value at which it settles after the wave.
   private boolean swingsBack(Candidate wave, double baseline) {
     double level =
         samples.smoothedAt(wave.seconds() + OPPOSITE_FROM_SECONDS - SAME_DISTANCE_SECONDS);

@@ -62,8 +62,10 @@ public final class QrsFinder {
 
   /// Adds `count` samples of each lead. None may be missing or beyond the range of `float`.
   public void addAll(double[][] leads, int count) {
-    // Each part is too short to contain a whole flat line, so only the equal samples at its ends
-    // need to be held back.
+    // Split the samples into parts no longer than the shortest flat line. Any flat line must then
+    // touch an end of a part, so only the equal samples at each end go through `add`, which holds
+    // them back. The samples between them, from `first` to `last`, are passed on in bulk. Checking
+    // lead 0 is enough, because a gap requires all leads to be flat.
     int part = (int) (FLAT_SECONDS * hertz);
     for (int from = 0; from < count; from += part) {
       int to = Math.min(count, from + part);

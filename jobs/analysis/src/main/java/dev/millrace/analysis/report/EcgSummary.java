@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The results of analysing an ECG or a list of RR intervals. A statistic is absent if there are
-/// too few beats to compute it.
+/// The results of analysing an ECG or a list of RR intervals (the times between heartbeats). A
+/// statistic is absent if there are too few beats to compute it.
 ///
 /// @param lead the lead from which most beats were taken
 /// @param samplesPerSecond 0 for a list of intervals
@@ -16,7 +16,8 @@ import java.util.Optional;
 /// @param events absent up to release 0.3.0
 /// @param rate the heart rate of each second, as a vital sign; absent up to release 0.4.0
 /// @param atrialFibrillation absent up to release 0.4.0
-/// @param longestOscillation the longest oscillation, from its start until ordinary beats return
+/// @param longestOscillation the longest period in which the ECG resembles a fast sine wave, as in
+///   ventricular fibrillation. It lasts until ordinary beats return
 public record EcgSummary(
     String lead,
     double samplesPerSecond,
@@ -44,7 +45,10 @@ public record EcgSummary(
 
   /// Heart rate variability, from the intervals between adjacent normal beats.
   ///
-  /// @param pnn50 in percent
+  /// @param nnIntervals the number of such normal-to-normal intervals
+  /// @param sdnnMillis their standard deviation
+  /// @param rmssdMillis the root mean square of the differences between successive intervals
+  /// @param pnn50 the percentage of the intervals that differ from the previous one by over 50 ms
   /// @param lf the power from 0.04 to 0.15 Hz, in ms²
   /// @param hf the power from 0.15 to 0.4 Hz, in ms²
   /// @param sd1Millis the width of the Poincaré plot
@@ -79,8 +83,8 @@ public record EcgSummary(
       long fastRuns,
       Map<String, Double> leads) {}
 
-  /// The events that a Holter report lists. Rates are in beats per minute, and are timed at the
-  /// middle of their window.
+  /// The events that the report of a Holter monitor (a long-term ECG) lists. Rates are in beats per
+  /// minute, and are timed at the middle of their window.
   ///
   /// @param pauses the number of periods of 3 s or more between two beats, excluding those with
   ///   missing samples
@@ -89,7 +93,7 @@ public record EcgSummary(
   /// @param lowestMinute the lowest rate over a whole minute
   /// @param longestRun the longest run of three or more fast beats. A sustained run takes
   ///   precedence over a longer one
-  /// @param longestVentricularRun the longest run of three or more beats labelled `V`
+  /// @param longestVentricularRun the longest run of three or more beats labelled `V` (ventricular)
   public record Events(
       long ventricularBeats,
       long supraventricularBeats,

@@ -142,6 +142,11 @@ public final class Findings {
 
   /// Builds the report. The report of a failed analysis has the row counts and the warnings, but no
   /// results.
+  ///
+  /// Vital signs derived from waveforms are added to the recording's only person. Abnormal rejected
+  /// rows whose person isn't in the report are listed without a name. Another template is suggested
+  /// if the data look as if they came from a different setting (a ward, sleep or daily life) than
+  /// the current template assumes.
   public Report report(
       String file, String template, Optional<String> failure, List<FormatQuestion> questions) {
     boolean succeeded = failure.isEmpty();

@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Guesses the setting of a recording from its vital signs, start time and duration. The guess is
-/// only a suggestion, and changes no statistic or outcome. The first rule that applies decides:
+/// Guesses a recording's setting (a hospital ward, sleep or daily life) from its vital signs, start
+/// time and duration, so that the report can suggest a more suitable template. The guess changes no
+/// statistic or outcome. The first rule that applies decides:
 ///
 /// 1. A blood pressure suggests a ward.
 ///

@@ -15,7 +15,9 @@ import java.util.Optional;
 ///
 /// In the nested records, a *sign* is a vital sign, such as the heart rate. A *spot check* is an
 /// isolated measurement, which doesn't show how long its value lasted. NEWS2 is the National Early
-/// Warning Score, which adds up points for seven clinical parameters.
+/// Warning Score, which adds up points for seven clinical parameters. An *episode* is a run of
+/// values beyond a limit of the normal range. The *outcome* says whether a recording needs review.
+/// It isn't stored here, but is derived from the report.
 ///
 /// @param version the version of the report format
 /// @param file the name of the recording's main file

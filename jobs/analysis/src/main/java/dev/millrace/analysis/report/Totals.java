@@ -63,6 +63,8 @@ public record Totals(
       report
           .channels()
           .forEach((channel, values) -> {
+            // Values in different units can't be added up. The first unit seen keeps the channel's
+            // name, and each other unit gets its own entry, such as `Temp [°F]`.
             boolean sameUnit =
                 units.computeIfAbsent(channel, _ -> values.unit()).equals(values.unit());
             channels

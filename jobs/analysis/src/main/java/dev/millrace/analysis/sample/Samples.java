@@ -83,7 +83,13 @@ public final class Samples {
     return Source.of("synthetic-ecg.edf", edf(millivolts));
   }
 
+  /// Encodes one lead in the European Data Format: a header of fixed-width text fields, followed by
+  /// 16-bit samples.
   private static byte[] edf(double[] millivolts) {
+    // The file's fields are the version, patient, recording, start, header size, a reserved field,
+    // the number of records, the seconds per record and the number of signals. The signal's fields
+    // are its label, transducer, unit, physical range, digital range, filter, samples per record
+    // and another reserved field.
     String header =
         String.format(
             Locale.ROOT,

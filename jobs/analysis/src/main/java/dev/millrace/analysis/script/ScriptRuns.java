@@ -22,7 +22,7 @@ import java.util.Optional;
 
 /// Runs a user's own analysis script once for each person in a recording, over that person's
 /// cleaned rows. A script failure is recorded in the report instead of failing the job, so that the
-/// built-in analysis results are kept. Not thread-safe. See decision 172.
+/// built-in analysis results are kept. Not thread-safe.
 public final class ScriptRuns {
   public static final String CLEANED = "cleaned.csv";
 
@@ -65,6 +65,9 @@ public final class ScriptRuns {
     return new ScriptReport(script.file(), script.environment(), runs);
   }
 
+  /// Runs the script for each person, on a temporary file with the header and that person's rows.
+  /// The rows of `cleaned` are grouped by person, and `output.cleanedRows()` gives the number of
+  /// rows in each group, in file order.
   private List<Run> runEach(EncryptedSpool cleaned) throws IOException {
     InputStream rows = new BufferedInputStream(cleaned.read());
     var header = new ByteArrayOutputStream();
@@ -84,6 +87,7 @@ public final class ScriptRuns {
     return runs;
   }
 
+  /// Copies `count` CSV rows. A line break inside quotes doesn't end a row.
   private void copyRows(InputStream from, long count, OutputStream to) throws IOException {
     boolean quoted = false;
     for (long left = count; left > 0; ) {

@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 /// @param durationSeconds the annotation's duration, or NaN if it has none
 record Annotation(double seconds, double durationSeconds, String text) {
   /// Matches an EDF+ annotation list: an onset, an optional duration, and texts that each end with
-  /// byte 20.
+  /// byte 20 (`\x14`). For example, `+30\x1515\x14Apnea\x14` starts at second 30 and, after the
+  /// separator `\x15`, gives a duration of 15 seconds. Lists are separated by zero bytes.
   private static final Pattern LIST =
       Pattern.compile(
           "(?<![^\\x00])([-+]\\d{1,10}(?:\\.\\d*+)?)(?:\\x15(\\d{1,10}(?:\\.\\d*+)?))?\\x14([^\\x00]*+)");

@@ -31,6 +31,7 @@ final class ByteInput {
       at += 2;
       return (buffer[at - 2] & 0xff) | (buffer[at - 1] << Byte.SIZE);
     }
+    // Collect the bytes at the top of the `int`, so that the final shift extends the sign.
     int value = 0;
     for (int i = 0; i < bytes; i++) {
       value = (value >>> Byte.SIZE) | (next() << 24);

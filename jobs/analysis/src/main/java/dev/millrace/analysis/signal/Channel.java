@@ -47,6 +47,7 @@ record Channel(String name, String unit, int samplesPerFrame, double resolution)
       for (double scale = 1; scale * resolution < 1 && scale <= 1000; scale *= 10) {
         double round = Math.rint(sample * scale) / scale;
         if (Math.abs(round - sample) <= halfStep()) {
+          // Adding 0.0 turns -0.0 into 0.0.
           return round + 0.0;
         }
       }

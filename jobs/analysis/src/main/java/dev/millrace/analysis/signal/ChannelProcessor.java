@@ -45,6 +45,8 @@ final class ChannelProcessor {
     this.isVitalSign = isVitalSign;
     this.decimals = NumberRows.decimalsForResolution(channel.resolution());
     String unit = channel.unit();
+    // Find the template's rules for this channel. A waveform uses them only if its unit matches.
+    // A vital sign always does, but ignores their range if its values seem to be in another unit.
     Optional<Column> column =
         template
             .column(channel.name())
@@ -53,6 +55,8 @@ final class ChannelProcessor {
     this.min = range.flatMap(Column::min).orElse(Double.NEGATIVE_INFINITY) - channel.halfStep();
     this.max = range.flatMap(Column::max).orElse(Double.POSITIVE_INFINITY) + channel.halfStep();
     this.outOfRangeAction = column.flatMap(Column::outside).orElse(Column.Outside.DROP);
+    // These are the values that a monitor writes for a loose sensor. They aren't applied here if
+    // their meaning depends on other channels (`noSignalWith`).
     this.noSignalCodes =
         column
             .filter(one -> one.noSignalWith().isEmpty())
@@ -86,6 +90,8 @@ final class ChannelProcessor {
   /// Counts and charts this channel's cells in a batch of rows. Each cell is replaced in place by
   /// its cleaned value, or by NaN if it is dropped.
   void add(double[] seconds, double[] cells, int rows) throws IOException {
+    // Fast path for a waveform: if every cell is in range, `roundAll` rounds them all and returns
+    // true, and they can be counted and charted in bulk.
     lastBatchAllValid =
         rows > 0
             && !isVitalSign

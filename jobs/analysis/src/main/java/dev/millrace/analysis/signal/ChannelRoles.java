@@ -142,9 +142,11 @@ final class ChannelRoles {
 
   /// Returns the indexes of the channels that are vital signs. A matching name in the template is
   /// not enough, so the values are checked too: a waveform often has the same name as the vital
-  /// sign that is derived from it, such as RESP.
+  /// sign that is derived from it, such as RESP. A channel that the template doesn't list is a
+  /// vital sign only if all channels are slow.
   private List<Integer> findVitalSigns(List<Integer> allLeads) throws IOException {
     IntPredicate inTemplate = i -> template.column(channels.get(i).name()).isPresent();
+    // Channels of 1 Hz or less aren't read. Their empty previews count as steady.
     Preview preview = new Preview(reader, where(inTemplate.and(i -> hertz(i) > 1)));
     boolean slow = allChannelsAreSlow();
     IntPredicate steady =
@@ -160,6 +162,7 @@ final class ChannelRoles {
     for (int from = 0; from + length <= samples.length; from += length) {
       DoubleSummaryStatistics values =
           Arrays.stream(samples, from, from + length).summaryStatistics();
+      // A value that is updated once a second takes at most four values in three seconds.
       boolean hasFewDistinctValues =
           Arrays.stream(samples, from, from + length).distinct().count() <= BREATH_SECONDS + 1;
       votes +=

@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 /// Adds wall-clock time columns to a result table whose times are in seconds, one for each time
 /// column.
 final class ClockColumns {
+  /// Maps the name of each time column to the name of the column that is added for it.
   private static final Map<String, String> ADDED =
       Map.of("from", "from_clock", "to", "to_clock", "time", "clock", Signals.TIME, "Clock");
 

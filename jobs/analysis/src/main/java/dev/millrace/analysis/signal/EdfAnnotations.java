@@ -7,8 +7,11 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads the annotation signals of an EDF+ or BDF+ file. Reading is fastest if the data records are
-/// requested in order. Not thread-safe.
+/// Reads the annotation signals of an EDF+ or BDF+ file. Such a file is a series of *data records*,
+/// each holding all signals for a fixed period. An annotation signal holds text instead of samples:
+/// first the record's start time (its *onset*), and then any events, such as sleep stages.
+///
+/// Reading is fastest if the data records are requested in order. Not thread-safe.
 final class EdfAnnotations {
   private static final int BUFFER_BYTES = 1 << 18;
   private static final Pattern ONSET = Pattern.compile("([-+]\\d+(?:\\.\\d*)?)[\\x14\\x15]");

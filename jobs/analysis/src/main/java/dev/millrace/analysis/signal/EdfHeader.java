@@ -91,6 +91,8 @@ record EdfHeader(
       throw new UnreadableTableException(
           file, "it ends within its header", "copy the whole file again");
     }
+    // Each field is stored for all signals before the next field begins. For example, the label and
+    // transducer take 96 bytes per signal, so the 8-byte units begin at `96 * count`.
     List<Signal> signals = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       String label = text(fields, 16 * i, 16);

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// Reads recordings in the European Data Format (EDF and EDF+) and its 24-bit variant (BDF and
-/// BDF+). Each data record in the file becomes one frame.
+/// BDF+). Each data record in the file becomes one *frame*, which holds the samples of all channels
+/// for a fixed period.
 final class EdfReader implements SignalReader {
   private static final int BUFFER_BYTES = 1 << 20;
 
@@ -104,6 +105,9 @@ final class EdfReader implements SignalReader {
     int maxSamplesPerFrame =
         channels.stream().mapToInt(Channel::samplesPerFrame).max().orElseThrow();
     double tolerance = header.recordSeconds() / maxSamplesPerFrame / 2;
+    // A *run* is a series of records without a gap. In a discontinuous file (EDF+D), each record
+    // states its own time. If that is within half a sample of the end of the previous record, the
+    // run continues. A later time starts a new run, and an earlier one is rejected.
     double runStartSeconds = 0;
     long runRecords = 0;
     for (long record = 1; record <= count && frames.wantsMore(); record++) {

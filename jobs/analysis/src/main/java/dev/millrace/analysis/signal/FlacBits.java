@@ -59,6 +59,7 @@ final class FlacBits {
 
   /// Reads the padding and the CRC-16 of a frame, and checks it.
   void endFrame() throws DataFormatException {
+    // Discard the padding bits. Feeding a correct checksum into the running CRC makes it 0.
     heldBits = 0;
     skipBytes(2);
     require(crc == 0);

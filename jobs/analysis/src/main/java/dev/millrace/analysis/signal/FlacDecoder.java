@@ -7,7 +7,12 @@ import dev.millrace.tables.UnreadableTableException;
 import java.util.Arrays;
 import java.util.zip.DataFormatException;
 
-/// Decodes a FLAC stream (RFC 9639) of up to 24 bits, one block at a time. Not thread-safe.
+/// Decodes a FLAC stream (RFC 9639) of up to 24 bits, one block at a time. WFDB (PhysioNet)
+/// recordings may use FLAC to compress their signals. Not thread-safe.
+///
+/// Each block of samples is stored as a *frame*, with one *subframe* per channel. A subframe
+/// usually holds a *predictor*, which estimates each sample as a weighted sum of the preceding
+/// ones, and the *residuals*, which are the errors of those estimates.
 final class FlacDecoder {
   /// The ASCII bytes of `fLaC`.
   private static final int MAGIC = 0x664c6143;
@@ -56,6 +61,7 @@ final class FlacDecoder {
       this.block = new int[channels][maxBlockLength];
       in.unsigned(4);
       in.skipBytes(20); // Skip the number of samples and their MD5.
+      // Skip the other metadata blocks. The top bit of a block's first byte marks the last one.
       while (!last) {
         last = in.unsigned(8) >= 0x80;
         in.skipBytes(in.unsigned(24));
@@ -93,6 +99,7 @@ final class FlacDecoder {
     }
     try {
       int assignment = readHeader();
+      // The index of the channel that holds a difference, which needs one extra bit, or -1.
       int side = assignment < LEFT_SIDE ? -1 : assignment == SIDE_RIGHT ? 0 : 1;
       for (int channel = 0; channel < block.length; channel++) {
         readSubframe(block[channel], channel == side ? bits + 1 : bits);
@@ -136,6 +143,7 @@ final class FlacDecoder {
 
   private void readSubframe(int[] samples, int fullBits) throws DataFormatException {
     int type = in.unsigned(7);
+    // "Wasted" bits are low bits that are zero in every sample, and so aren't stored.
     int wasted = in.unsigned(1) == 0 ? 0 : in.unary() + 1;
     require(wasted >= 0 && wasted < fullBits);
     int width = fullBits - wasted;
@@ -199,6 +207,8 @@ final class FlacDecoder {
     }
   }
 
+  /// Converts a stereo pair back to left (`first`) and right (`second`). The side channel is left
+  /// minus right, and the mid channel is their mean, rounded down.
   private void restorePair(int assignment, int[] first, int[] second) {
     for (int i = 0; i < length; i++) {
       if (assignment == SIDE_RIGHT) {

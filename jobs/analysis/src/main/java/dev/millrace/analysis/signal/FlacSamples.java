@@ -63,6 +63,8 @@ final class FlacSamples implements SampleInput {
     return frame[positionInFrame++];
   }
 
+  /// Fills the next WFDB frame, which holds `perFrame` samples of the first signal, then as many of
+  /// the second, and so on. Frames are unrelated to FLAC blocks, so a frame may span two blocks.
   private void readFrame() {
     for (int i = 0; i < perFrame; i++, positionInBlock++) {
       while (positionInBlock >= blockLength) {

@@ -8,6 +8,9 @@ import java.util.stream.IntStream;
 /// Converts a recording's frames into table rows. A *frame* holds the samples of all channels for a
 /// fixed period, and the channels may have different sampling rates. There is one row for each time
 /// at which at least one channel has a sample.
+///
+/// For example, channels with 2 and 3 samples per frame give rows at 0, 1/3, 1/2 and 2/3 of the
+/// frame. Only the first of those rows has a sample of both channels.
 final class FrameRows {
   /// Marks a channel that has no sample at a row's time. This is different from a missing value,
   /// which is NaN.
@@ -21,7 +24,10 @@ final class FrameRows {
   }
 
   private final int[] samplesPerFrame;
+
+  /// The index of each channel's first sample in a frame, which stores one channel after another.
   private final int[] starts;
+
   private final double frameSeconds;
 
   /// The times of the rows, as fractions of a frame. Equal fractions always yield the same
@@ -76,6 +82,7 @@ final class FrameRows {
     Arrays.fill(samplesUsed, 0);
     for (double rowOffset : rowOffsets) {
       for (int i = 0; i < samplesPerFrame.length; i++) {
+        // A channel is due if it has a sample in every row, or if its next sample is at this time.
         boolean due =
             samplesPerFrame[i] == rowOffsets.length
                 || (double) samplesUsed[i] / samplesPerFrame[i] == rowOffset;

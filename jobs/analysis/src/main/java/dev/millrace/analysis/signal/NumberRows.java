@@ -17,6 +17,8 @@ final class NumberRows {
   /// Enough space for any `double` written without an exponent, plus a separator.
   private static final int LONGEST_CELL_BYTES = 400;
 
+  /// Reads or writes eight bytes of `buffer` at once, as a `long`. A shorter text is written with
+  /// surplus bytes after it, which lie beyond `length` and so are ignored.
   private static final VarHandle WORDS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final int CACHE_SLOTS = 1 << 11;
@@ -147,6 +149,10 @@ final class NumberRows {
     cachedLengths[slot] = (byte) (length - start <= Long.BYTES ? length - start : 0);
   }
 
+  /// Writes a number that is too large for the cache, which is typically a time. If only its last
+  /// three digits differ from `headFrom`, the remembered head is copied and those digits are looked
+  /// up. Otherwise it is formatted in full, and its head is remembered if the text ends in three
+  /// decimals (no zeros were trimmed) and the head fits in eight bytes.
   private void writeLargeNumber(long scaled, int decimals) {
     long tail = scaled - headFrom;
     int start = length;
@@ -166,6 +172,8 @@ final class NumberRows {
     }
   }
 
+  /// Formats a fixed-point number from right to left, and then trims trailing zeros and a trailing
+  /// point. For example, with three decimals, 1500 gives `1.5` and 2000 gives `2`.
   private void digits(long scaled, int decimals) {
     if (scaled < 0) {
       buffer[length++] = '-';
