@@ -44,11 +44,11 @@ final class WordBoundaryParser {
     List<RegexNode> parts = new ArrayList<>();
     while (at < regex.length() && regex.charAt(at) != '|' && regex.charAt(at) != ')') {
       RegexNode part = atom();
-      int read;
+      int positionBefore;
       do {
-        read = at;
+        positionBefore = at;
         part = repeated(part);
-      } while (at > read);
+      } while (at > positionBefore);
       parts.add(part);
     }
     return parts.size() == 1 ? parts.getFirst() : new RegexNode.Sequence(parts);

@@ -32,12 +32,12 @@ final class WordBoundaryPattern implements LinePattern {
 
   private final List<State> states;
   private final int startState;
-  private final byte[] kinds;
+  private final byte[] classOfByte;
 
   private WordBoundaryPattern(List<State> states, int startState) {
     this.states = states;
     this.startState = startState;
-    this.kinds = byteClasses(states);
+    this.classOfByte = byteClasses(states);
   }
 
   /// @param regex in the syntax of [WordBoundaryParser]
@@ -50,7 +50,7 @@ final class WordBoundaryPattern implements LinePattern {
 
   @Override
   public Finder finder() {
-    return new WordBoundaryMatcher(states, startState, kinds);
+    return new WordBoundaryMatcher(states, startState, classOfByte);
   }
 
   /// Assigns each byte an equivalence class, numbered from 0. Bytes that no state distinguishes
@@ -68,26 +68,26 @@ final class WordBoundaryPattern implements LinePattern {
       }
     }
     // Each set refines the classes found so far.
-    int[] kinds = new int[256];
+    int[] classOfByte = new int[256];
     int count = 1;
     for (BitSet set : sets) {
       int[] inside = new int[count];
       Arrays.fill(inside, -1);
       boolean[] outside = new boolean[count];
       for (int b = 0; b < 256; b++) {
-        outside[kinds[b]] |= !set.get(b);
+        outside[classOfByte[b]] |= !set.get(b);
       }
       for (int b = 0; b < 256; b++) {
-        int byteClass = kinds[b];
+        int byteClass = classOfByte[b];
         if (set.get(b) && outside[byteClass]) {
           inside[byteClass] = inside[byteClass] < 0 ? count++ : inside[byteClass];
-          kinds[b] = inside[byteClass];
+          classOfByte[b] = inside[byteClass];
         }
       }
     }
     byte[] packed = new byte[256];
     for (int b = 0; b < 256; b++) {
-      packed[b] = (byte) kinds[b];
+      packed[b] = (byte) classOfByte[b];
     }
     return packed;
   }

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 public final class StageRun {
   private static final int PACE_SAMPLES = 64;
-  private static final long PACE_AFTER_NANOS = 1_000_000_000L;
+  private static final long MIN_RUNNING_SAMPLE_NANOS = 1_000_000_000L;
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
   /// How long a task may read nothing before it is reported as stalled.
@@ -49,7 +49,7 @@ public final class StageRun {
   /// The time that a piece is assumed to take when no speed has been measured.
   private static final long DEFAULT_PIECE_NANOS = 2_000_000_000L;
 
-  private static final long BRIEF_NANOS = 5 * NANOS_PER_MILLI;
+  private static final long SHORT_PIECE_NANOS = 5 * NANOS_PER_MILLI;
 
   private static final class Running {
     private final Piece piece;
@@ -240,10 +240,10 @@ public final class StageRun {
     results[result.task()] = result;
     finished++;
     finishedBytes += result.inputBytes();
-    countInOrder();
+    extendFinishedPrefix();
   }
 
-  private void countInOrder() {
+  private void extendFinishedPrefix() {
     for (; finishedPrefixTasks < results.length; finishedPrefixTasks++) {
       TaskResult next = results[finishedPrefixTasks];
       if (next == null) {
@@ -298,7 +298,7 @@ public final class StageRun {
     }
     finishedPrefixTasks = 0;
     finishedPrefixOutputBytes = 0;
-    countInOrder();
+    extendFinishedPrefix();
     return gone;
   }
 
@@ -410,7 +410,7 @@ public final class StageRun {
 
   /// Whether a piece is expected to take under 5 ms, about as long as exchanging a few messages.
   public boolean isShortPiece(Piece piece) {
-    return hasMeasuredPace() && expectedNanos(piece) < BRIEF_NANOS;
+    return hasMeasuredPace() && expectedNanos(piece) < SHORT_PIECE_NANOS;
   }
 
   /// How long a piece takes at the mean pace.
@@ -448,7 +448,7 @@ public final class StageRun {
     for (Running task : running.values()) {
       long elapsed = now - task.startedNanos;
       // A task that has read everything gives no hint of when it will finish.
-      if (elapsed >= PACE_AFTER_NANOS
+      if (elapsed >= MIN_RUNNING_SAMPLE_NANOS
           && task.bytesRead > 0
           && task.bytesRead < task.piece.lengthBytes()) {
         all.add(new Pace(task.bytesRead, elapsed));

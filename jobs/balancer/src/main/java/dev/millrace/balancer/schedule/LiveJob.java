@@ -119,7 +119,7 @@ final class LiveJob {
 
   /// The results of all pieces, which are the input of the reduction stage. Empty until that stage
   /// begins.
-  private List<TaskResult> reduced = List.of();
+  private List<TaskResult> reductionInputs = List.of();
 
   private long seenRevision = -1;
   private long seenRevisionNanos;
@@ -243,7 +243,7 @@ final class LiveJob {
         new ReductionInput(
             admitted.spec().labels(),
             admitted.contents().sizes(),
-            ReductionInput.fitsInOrder(reduced) ? reduced : List.of());
+            ReductionInput.fitsInOrder(reductionInputs) ? reductionInputs : List.of());
     return new TaskOrder(
         attempt,
         program,
@@ -252,7 +252,7 @@ final class LiveJob {
         0,
         0,
         List.of(),
-        ResultAssembler.resultWriteSpec(job, reduced.size(), true),
+        ResultAssembler.resultWriteSpec(job, reductionInputs.size(), true),
         Long.MAX_VALUE,
         true,
         Optional.of(input),
@@ -278,7 +278,7 @@ final class LiveJob {
   /// Starts the reduction stage, whose single task merges the partial results of the pieces into
   /// the job's result.
   void beginReduction(List<TaskResult> pieces) {
-    reduced = pieces;
+    reductionInputs = pieces;
     begin(1, true, pieces);
   }
 
