@@ -39,6 +39,7 @@ final class BasicRegex {
   /// The start of the last atom in `out`; -1 when a repetition has nothing to repeat.
   private int atomStart = -1;
 
+  /// The start in `out` of each group that is still open, indexed by nesting depth.
   private final int[] groupStarts;
 
   private BasicRegex(String pattern, boolean ignoreCase) {
@@ -252,6 +253,8 @@ final class BasicRegex {
     out.insert(atomStart, "(?:").append(')').append(operator);
   }
 
+  /// Translates a counted repetition: `\{m\}`, `\{m,n\}`, `\{,n\}` or the open-ended `\{m,\}`. For
+  /// the last form, `most` is set to `m`, because it is only used to estimate the pattern's cost.
   private void interval() throws BadPatternException {
     int close = pattern.indexOf("\\}", at);
     if (close < 0) {
@@ -294,13 +297,15 @@ final class BasicRegex {
     private String longest = "";
     private boolean hasAlternatives;
 
+    /// Adds a character, unless it is inside a group, which may turn out to be optional.
     void add(char c, int depth) {
       if (depth == 0) {
         run.append(c);
       }
     }
 
-    /// Records that the last atom is optional or repeated, which ends the current literal.
+    /// Records that the last atom is optional or repeated, which ends the current literal. The
+    /// atom stays in the literal only after `+`: `abc*` gives `ab`, and `abc\+` gives `abc`.
     void repeated(String operator) {
       if (!run.isEmpty() && !operator.equals("+")) {
         run.setLength(run.length() - 1);

@@ -14,7 +14,8 @@ import java.util.function.UnaryOperator;
 import java.util.zip.Deflater;
 
 /// Tells builds of a compression library apart, such as zlib and zlib-ng, by compressing a fixed
-/// sample. Thread-safe.
+/// sample. Different builds may write different but equally valid bytes, so outputs from two
+/// machines can be compared only if their fingerprints are equal. Thread-safe.
 final class CompressorFingerprint {
   private static final int SAMPLE_BYTES = 384 * 1024;
 

@@ -110,6 +110,9 @@ public final class CountInstruction implements Instruction {
           int input = state.getInt();
           lines[input] += state.getLong();
           words[input] += state.getLong();
+          // `edges` says how this segment begins and ends, and `endsInWord` how the input's earlier
+          // segments ended. A segment with neither visible bytes nor white space leaves a word open
+          // if it was open before.
           int edges = state.get();
           if (endsInWord[input] && (edges & WordScanner.BEGINS_VISIBLE) != 0) {
             words[input]--; // a word that spans two pieces was counted twice

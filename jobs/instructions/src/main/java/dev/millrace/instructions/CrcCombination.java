@@ -3,7 +3,8 @@ package dev.millrace.instructions;
 /// Computes the CRC of two joined byte sequences from their CRCs, without the bytes.
 ///
 /// A CRC is a polynomial over GF(2) modulo a generator polynomial; each bit that follows multiplies
-/// it by x. Polynomials have the lowest power in the highest bit, like the CRC itself.
+/// it by x. The CRC of A followed by n bytes B is therefore `crc(A) * x^(8n) + crc(B)`, where
+/// addition is XOR. Polynomials have the lowest power in the highest bit, like the CRC itself.
 public enum CrcCombination {
   /// The CRC of ZIP and gzip (RFC 1952, section 8).
   CRC32(0xEDB88320),
@@ -24,6 +25,7 @@ public enum CrcCombination {
   /// @param second the CRC of the second sequence
   /// @param secondBytes the length of the second sequence
   public int combine(int first, int second, long secondBytes) {
+    // Compute x^(8 * secondBytes) by repeated squaring.
     int power = ONE;
     int square = ONE >>> Byte.SIZE; // x^8, for one byte
     for (long rest = secondBytes; rest != 0; rest >>>= 1, square = multiply(square, square)) {
@@ -34,6 +36,8 @@ public enum CrcCombination {
     return multiply(first, power) ^ second;
   }
 
+  /// Multiplies two polynomials modulo the generator. The loop visits the terms of `a` from x^0
+  /// upwards by shifting each into the sign bit, while `shifted` holds `b` times that power of x.
   private int multiply(int a, int b) {
     int product = 0;
     int shifted = b;

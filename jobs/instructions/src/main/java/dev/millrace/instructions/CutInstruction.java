@@ -122,6 +122,7 @@ public final class CutInstruction implements Instruction {
       }
       byte inputDelimiter = delimiter.orElse((byte) '\t');
       Bytes joined = outputDelimiter.orElse(Bytes.copyOf(new byte[] {inputDelimiter}));
+      // If the delimiter is the line terminator, the fields are the lines of the whole input.
       return inputDelimiter == lineEnd
           ? new LineFieldsCall(selected, joined, lineEnd, delimitedOnly)
           : new CutCall(new FieldCut(selected, inputDelimiter, joined, lineEnd, delimitedOnly));
@@ -176,6 +177,8 @@ public final class CutInstruction implements Instruction {
       byte[] separator = outputDelimiter.toArray();
       boolean first = true;
       long field = 1;
+      // `at` is the start of field number `field`, or `end + 1` when no field is left. For each
+      // range, skip the fields before it and then copy the fields in it.
       int at = start;
       for (CutList.Range range : list.ranges()) {
         for (; field < range.first() && at <= end; field++) {

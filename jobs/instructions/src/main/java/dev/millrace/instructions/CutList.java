@@ -42,6 +42,7 @@ record CutList(List<Range> ranges) {
       if (!matcher.matches() || element.isEmpty() || element.equals("-")) {
         throw invalidList();
       }
+      // `high` is null if there is no hyphen, as in `3`, and empty for an open range such as `3-`.
       String low = matcher.group(1);
       String high = matcher.group(3);
       long first = low.isEmpty() ? 1 : number(low);

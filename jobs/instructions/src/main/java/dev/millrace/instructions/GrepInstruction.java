@@ -63,6 +63,7 @@ public final class GrepInstruction implements Instruction {
 
   @Override
   public Call call(Options options) {
+    // Of -F (fixed strings) and GNU's -G (basic regular expression), the last one given wins.
     boolean fixed = false;
     for (Given option : options.given()) {
       fixed =
@@ -141,6 +142,8 @@ public final class GrepInstruction implements Instruction {
       return options.count ? Bytes.copyOf(counts.array(), 0, counts.position()) : Bytes.EMPTY;
     }
 
+    /// Passes the selected lines of the current block of whole lines to the printer, and returns
+    /// their number. With `-v`, these are the lines between one matching line and the next.
     private long select(LineBuffer block, LineMatcher matcher, Printer printer) throws IOException {
       matcher.newBlock();
       printer.newBlock();
@@ -189,6 +192,8 @@ public final class GrepInstruction implements Instruction {
     private final Printing options;
     private final byte[] prefix;
     private long lineNumber = 1;
+
+    /// The offset in the block up to which line feeds have been counted in `lineNumber`.
     private int numberedTo;
 
     Printer(

@@ -18,7 +18,9 @@ import java.util.zip.Deflater;
 /// Compresses each task's part of the input to one gzip member (RFC 1952). The member has no file
 /// name or timestamp, so the same input always gives the same bytes.
 record GzipCall(int level) implements Call {
+  /// The magic number, method 8 (deflate), no flags or timestamp, and operating system "unknown".
   private static final byte[] HEADER = {0x1f, (byte) 0x8b, 8, 0, 0, 0, 0, 0, 0, (byte) 255};
+
   private static final int TRAILER_BYTES = 8;
   private static final int STEP_BYTES = (int) (128 * ByteUnits.KIB);
 

@@ -28,9 +28,16 @@ final class LineBuffer implements AutoCloseable {
   private byte[] bytes = new byte[DEFAULT_BUFFER_BYTES];
   private @Nullable PieceInput input;
   private Optional<Segment> segment = Optional.empty();
+
+  /// The number of bytes that have been read from the segment.
   private long position;
+
   private byte terminator = '\n';
+
+  /// The end of the current block in `bytes`.
   private int end;
+
+  /// The end of the valid data in `bytes`. The bytes from `end` up to here are an incomplete line.
   private int filled;
 
   @FunctionalInterface
@@ -89,6 +96,7 @@ final class LineBuffer implements AutoCloseable {
         end = filled; // the last line may have no line feed
         return filled > 0;
       }
+      // End the block after the last line terminator in the new bytes, if there is one.
       for (int i = filled + count; i > filled; i--) {
         if (bytes[i - 1] == terminator) {
           end = i;

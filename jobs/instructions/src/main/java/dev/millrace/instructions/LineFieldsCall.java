@@ -57,6 +57,7 @@ record LineFieldsCall(CutList list, Bytes outputDelimiter, byte lineEnd, boolean
       count++;
       lacksLineEnd = position + end - start == segment.lengthBytes();
       boolean isOnlyLine = count == 1 && position + end - start + 1 >= segment.lengthBytes();
+      // An input without any delimiter is printed whole, unless `-s` (`delimitedOnly`) is given.
       boolean selected = (isOnlyLine && lacksLineEnd) ? !delimitedOnly : list.contains(count);
       if (selected) {
         if (wroteField) {
@@ -74,6 +75,8 @@ record LineFieldsCall(CutList list, Bytes outputDelimiter, byte lineEnd, boolean
       return delimitedOnly == list.contains(1);
     }
 
+    /// Writes the final line terminator. It is omitted for an empty input, and when `-s` has
+    /// suppressed an input that counts as having no delimiter.
     void end() throws IOException {
       boolean hasNoDelimiter = count == 1 && (lacksLineEnd || !looksAheadForDelimiter());
       if (count > 0 && (wroteField || !(delimitedOnly && hasNoDelimiter))) {

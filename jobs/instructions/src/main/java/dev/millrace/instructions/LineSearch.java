@@ -27,6 +27,7 @@ record LineSearch(
   /// @param fixed whether the patterns are literal strings instead of regular expressions
   static LineSearch of(String patterns, boolean fixed, boolean ignoreCase)
       throws BadPatternException {
+    // Matching works on bytes, so turn each UTF-8 byte of the patterns into one character.
     String characters = new String(patterns.getBytes(UTF_8), ISO_8859_1);
     if (fixed) {
       characters = characters.replaceAll(SPECIAL, "\\\\$0");
@@ -37,6 +38,8 @@ record LineSearch(
     boolean hasWordBoundaries = false;
     long steps = 0;
     String[] patternList = characters.split("\n", -1);
+    // Translate each pattern into the syntax of the RE2 regex engine, and join them with `|`.
+    // `steps` estimates the compiled size. With several patterns, no one literal is required.
     for (String singlePattern : patternList) {
       PatternCost.checkCharacters(singlePattern.length());
       Translation translation = BasicRegex.translate(singlePattern, ignoreCase);
@@ -49,6 +52,7 @@ record LineSearch(
           fixed || !java.util.regex.Pattern.compile(SPECIAL).matcher(singlePattern).find();
     }
     PatternCost.checkEscapes(regex.chars().filter(c -> c == '\\').count());
+    // RE2 doesn't support the word boundaries `\<` and `\>`, so they need a different matcher.
     LinePattern pattern =
         hasWordBoundaries
             ? WordBoundaryPattern.of(regex.toString())

@@ -81,6 +81,7 @@ public final class SampleInstruction implements Instruction {
     /// the seed and the line's position.
     private double number(Place place) {
       long mixed = mix(mix(seed + 1L) ^ mix(place.input() + 0x9e3779b97f4a7c15L) ^ place.offset());
+      // Scale the top 53 bits, which is the precision of a double, by 2^-53.
       return (mixed >>> 11) * UNIT;
     }
 

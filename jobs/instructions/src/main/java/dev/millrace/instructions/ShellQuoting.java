@@ -4,7 +4,8 @@ import java.io.ByteArrayOutputStream;
 
 /// Quotes a file name as GNU tools do in messages with LC_ALL=C (coreutils manual, section
 /// "Formatting the file names", style `shell-escape`). The name is in single quotes, and
-/// unprintable bytes follow in the form `$'\n'`.
+/// each run of unprintable bytes interrupts them with an escape section such as `$'\n'`. For
+/// example, `a`, a line feed and `b` become `'a'$'\n''b'`.
 final class ShellQuoting {
   private static final String LETTERS = "abtnvfr"; // for the bytes 7 to 13
 
@@ -38,6 +39,7 @@ final class ShellQuoting {
     for (byte signed : name) {
       int b = signed & 0xff;
       boolean visible = b >= ' ' && b < 127;
+      // Switch between a plain '...' section and an escape section $'...' where necessary.
       if (!visible && !escaping) {
         write(out, "'$'");
         escaping = true;

@@ -57,8 +57,13 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
     private final Segment segment;
     private final byte[] bytes;
     private final long size;
+
+    /// The input offset of `bytes[0]`.
     private long start;
+
     private int filled;
+
+    /// The input offset up to which reads have been counted as the task's progress.
     private long progressBytes;
 
     Window(PieceInput input, Segment segment, byte[] bytes) {
@@ -106,6 +111,7 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
       if (size - from < length) {
         return size;
       }
+      // Search backwards for a line feed, one buffer at a time.
       for (long to = from + length; to > from; ) {
         long begin = Math.max(from, to - bytes.length);
         ensureBuffered(begin, to);
@@ -132,8 +138,8 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
       }
     }
 
-    /// Reads bytes. Those that were read before use `readInput`, so that each byte of the input
-    /// counts only once as progress.
+    /// Reads into the buffer. `input.read` counts bytes as progress and `input.readInput` doesn't,
+    /// so bytes that were read before are read with `readInput`.
     private int read(long at, int offset, int length) {
       if (at < progressBytes) {
         int again = (int) Math.min(length, progressBytes - at);

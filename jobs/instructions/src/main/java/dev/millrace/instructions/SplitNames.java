@@ -21,7 +21,10 @@ final class SplitNames {
   private final Form form;
   private final String letters;
   private final StringBuilder base;
+
+  /// The current suffix, as indexes into `letters`.
   private int[] suffix;
+
   private boolean begun;
 
   SplitNames(Form form) {
@@ -46,6 +49,8 @@ final class SplitNames {
     return name.append(form.additional()).toString();
   }
 
+  /// Increments the suffix like an odometer. When the first letter of a growing suffix becomes `z`
+  /// (or `9`), that letter moves into `base`, and a suffix that is one longer starts from zero.
   private void step() {
     int last = letters.length() - 1;
     int at = suffix.length - 1;

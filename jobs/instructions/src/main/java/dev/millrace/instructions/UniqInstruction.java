@@ -48,6 +48,8 @@ public final class UniqInstruction implements Instruction {
     if (all && options.has("count")) {
       throw INFO.invalid("-D and -c", "printing all duplicate lines with counts is meaningless");
     }
+    // -d and -D suppress lines that aren't repeated. -u suppresses the one line that is normally
+    // printed for a run of duplicates. Only -D prints the rest of such a run.
     return new UniqCall(
         options.has("count"),
         new Printed(!all && !options.has("repeated"), !options.has("unique"), all),
@@ -139,7 +141,10 @@ public final class UniqInstruction implements Instruction {
   private static final class Run {
     private final UniqCall call;
     private final OutputStream output;
+
+    /// The line that hasn't been printed yet: the run's first line, or with `-D` its latest.
     private byte[] text = {};
+
     private long lines;
 
     Run(UniqCall call, OutputStream output) {

@@ -51,6 +51,8 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
   }
 
   private final List<State> states;
+
+  /// The index of the NFA's start state in `states`.
   private final int begin;
 
   /// The equivalence class of each byte. Bytes that the pattern doesn't distinguish share a class.
@@ -68,7 +70,9 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
   /// The total number of NFA states stored in all DFA states.
   private int members;
 
-  // Working state for following empty transitions.
+  // Working state for following empty transitions. `round` increases for each input position that
+  // is examined, and `seen` holds the round in which each NFA state was last visited, so that it
+  // never has to be cleared. `pending` is the stack of states that are still to be followed.
   private final int[] seen;
   private int round;
   private final int[] pending;
@@ -106,6 +110,7 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
       }
       set = to;
     }
+    // A match can also end at the end of the line.
     int to = transitions.get(set)[lineEnd];
     if (to == UNKNOWN) {
       boolean found = follow(dfaStates.get(set), Side.NOTHING, new Targets());
@@ -209,7 +214,10 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
     private int inputByte = -1;
     private int[] states = new int[8];
     private int[] begins = new int[8];
+
+    /// The start offset that `add` records for the next states.
     private int begin;
+
     private int count;
 
     void add(int state) {
@@ -252,7 +260,7 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
       nextTargets.inputByte = at == end ? -1 : bytes[at] & 0xff;
       round++;
       // Follow states in order of their start offsets, so that the earliest match claims any state
-      // that several matches reach.
+      // that several matches reach. Once a match is found, drop the states that began after it.
       for (int i = 0;
           i < currentTargets.count && (matchStart < 0 || currentTargets.begins[i] <= matchStart);
           i++) {
@@ -262,6 +270,7 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
           matchEnd = at;
         }
       }
+      // Until a match is found, a new one may also begin at this offset.
       nextTargets.begin = at;
       if (matchStart < 0 && follow(begin, before, after, nextTargets)) {
         matchStart = at;

@@ -44,6 +44,7 @@ final class WordBoundaryParser {
     List<RegexNode> parts = new ArrayList<>();
     while (at < regex.length() && regex.charAt(at) != '|' && regex.charAt(at) != ')') {
       RegexNode part = atom();
+      // Apply repetition operators until no further one is consumed.
       int positionBefore;
       do {
         positionBefore = at;

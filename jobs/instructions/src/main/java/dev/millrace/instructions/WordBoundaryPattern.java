@@ -67,7 +67,10 @@ final class WordBoundaryPattern implements LinePattern {
         sets.add(step.set());
       }
     }
-    // Each set refines the classes found so far.
+    // Start with all bytes in class 0, and let each set split every class that it covers only in
+    // part. For example, the word characters split class 0 in two, and the set [0-9] then splits
+    // the digits from the other word characters. `outside[c]` says whether class `c` has a byte
+    // outside the set. If so, its bytes inside the set move to the new class `inside[c]`.
     int[] classOfByte = new int[256];
     int count = 1;
     for (BitSet set : sets) {
@@ -128,9 +131,12 @@ final class WordBoundaryPattern implements LinePattern {
       };
     }
 
+    /// Compiles a repetition from back to front: first the loop or the optional copies, and then
+    /// the required copies. For example, `a{2,4}` becomes `aa(a(a)?)?`, and `a{2,}` becomes `aaa*`.
     private int repeat(RegexNode.Repeat repeat, int next) throws BadPatternException {
       int startState = next;
       if (repeat.max() == RegexNode.Repeat.UNLIMITED) {
+        // Add a placeholder first, because the loop's body must lead back to this state.
         startState = add(new State.Fork(next, next));
         states.set(startState, new State.Fork(compile(repeat.part(), startState), next));
       }

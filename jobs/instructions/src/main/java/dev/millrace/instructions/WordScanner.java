@@ -94,6 +94,8 @@ final class WordScanner {
       long visible = from33 & ~(low + FROM_127) & ascii;
       long passes = HIGH_BITS & ~space;
       long a = passes | LOW_BITS;
+      // XORing a sum with its operands leaves the carries. The top bit of each byte of `before`
+      // thus says whether a word is open just before that byte.
       long before = (a + visible + carry) ^ a ^ visible;
       wordCount += Long.bitCount(visible & ~before);
       carry = (visible | (passes & before)) >>> 63;
@@ -114,7 +116,9 @@ final class WordScanner {
     inWord = carry;
   }
 
-  /// Counts line feeds only.
+  /// Counts line feeds only. XOR with `LINE_FEEDS` turns each line feed into zero. Adding 0x7f to a
+  /// byte's low seven bits then sets its top bit unless they are all zero. Bytes above 127 are
+  /// masked out, because 0x8a has the same low bits as a line feed.
   void scanLines(byte[] bytes, int length) {
     long count = 0;
     int i = 0;

@@ -30,6 +30,11 @@ import java.util.Set;
 /// Collects the output files of a job as its tasks finish, and checks that they can be published
 /// together: their names must be unique, and their list must fit into one entry of the catalog's
 /// log. Not thread-safe. See decision 12.
+///
+/// A task's result describes its files in two parts. `output()` lists the *extents* (ranges of
+/// stored chunks) that hold the contents of all files, in order. `state()` holds the *file table*,
+/// which gives each file's name and its number of extents. For example, if the table lists `a` with
+/// 2 extents and `b` with 1, the first two extents belong to `a` and the third to `b`.
 public final class OutputFileSet {
   /// The maximum total size of all keys in UTF-8 bytes, which is half of the largest log entry.
   static final long MAX_KEY_BYTES = 8 * ByteUnits.MIB;

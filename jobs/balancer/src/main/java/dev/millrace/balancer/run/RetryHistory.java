@@ -8,11 +8,13 @@ import dev.millrace.model.task.TaskOrder.Try;
 import java.util.HashSet;
 import java.util.Set;
 
-/// The retry state of a task that needs more than one attempt.
+/// The retry state of a task that needs more than one attempt (execution on a worker).
 ///
-/// @param currentTry the latest try, or the one that the task is waiting for
+/// @param currentTry the latest try, or the one that the task is waiting for. It consists of a
+///   number, starting at 1, and a factor by which the job's resource limits are multiplied
 /// @param cause the reason for that try
-/// @param losses the number of attempts that were lost
+/// @param losses the number of attempts that failed through no fault of the program, for example
+///   because a node was unavailable
 /// @param programFailures the number of attempts whose program failed or hit a limit
 /// @param deaths the number of workers that died while running the task
 /// @param failedOn the workers that ran the failed attempts
@@ -39,6 +41,7 @@ public record RetryHistory(
     return new RetryHistory(next, why, losses, programFailures, deaths, failedOn);
   }
 
+  /// Counts a failed attempt. If it hit a resource limit, later tries get higher limits.
   public RetryHistory afterFailure(TaskFailure how) {
     Set<NodeId> nodes = new HashSet<>(failedOn);
     nodes.add(how.node());
@@ -51,6 +54,8 @@ public record RetryHistory(
         : new RetryHistory(limited, cause, losses, programFailures + 1, deaths, nodes);
   }
 
+  /// Adds to the count of dead workers. A negative number takes back deaths for which the task is
+  /// no longer blamed.
   public RetryHistory plusDeaths(int more) {
     return new RetryHistory(
         currentTry, cause, losses, programFailures, Math.max(0, deaths + more), failedOn);

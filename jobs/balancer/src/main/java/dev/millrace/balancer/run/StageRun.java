@@ -70,6 +70,8 @@ public final class StageRun {
   private final NavigableMap<Integer, Piece> waiting = new TreeMap<>();
   private final Map<Integer, Running> running = new HashMap<>();
   private final Map<Integer, RetryHistory> history = new HashMap<>();
+
+  /// The earliest time at which each failed task may be retried, by task number.
   private final Map<Integer, Long> notBeforeNanos = new HashMap<>();
 
   /// The results whose outputs were lost after the stage had completed, by task number. Later
@@ -243,6 +245,8 @@ public final class StageRun {
     extendFinishedPrefix();
   }
 
+  /// Extends the *finished prefix*, which consists of the tasks before the first unfinished one.
+  /// For example, if tasks 0, 1 and 3 are finished, the prefix is tasks 0 and 1.
   private void extendFinishedPrefix() {
     for (; finishedPrefixTasks < results.length; finishedPrefixTasks++) {
       TaskResult next = results[finishedPrefixTasks];
@@ -281,6 +285,7 @@ public final class StageRun {
   ///
   /// @return the lost results
   List<TaskResult> repeat(Predicate<TaskResult> lost, TaskAttempt.Cause cause) {
+    // Whether the stage has ever been complete, even if an earlier loss has since reopened it.
     boolean wasComplete = complete() || !lostWhenComplete.isEmpty();
     List<TaskResult> gone = new ArrayList<>();
     for (TaskResult result : results) {
@@ -391,6 +396,7 @@ public final class StageRun {
     expected = Optional.of(pace);
   }
 
+  /// Adds a finished task's speed to the sliding window of the last `PACE_SAMPLES` samples.
   void learnPace(TaskResult result) {
     if (result.inputBytes() > 0) {
       Pace oldest = paces.size() == PACE_SAMPLES ? paces.removeFirst() : new Pace(0, 0);
@@ -430,9 +436,9 @@ public final class StageRun {
         .toArray()[paces.size() / 2];
   }
 
-  /// Returns how many speed samples the estimate of the remaining time can count on, so that it
-  /// doesn't wait for more. That is one sample per task, or a single sample if the speed is known
-  /// from earlier jobs.
+  /// Returns the most speed samples that the estimate of the remaining time should wait for. Each
+  /// task gives one sample, so a stage of two tasks can never give more than two. If the speed is
+  /// known from earlier jobs, that one sample is enough.
   int expectedPaceSamples() {
     return expected.isPresent() ? 1 : results.length;
   }

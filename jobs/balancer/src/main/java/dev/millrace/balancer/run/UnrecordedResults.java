@@ -18,6 +18,7 @@ public final class UnrecordedResults {
   /// About how many bytes a batch may have in the catalog's log, unless a single result has more.
   private static final long BATCH_BYTES = ByteUnits.MIB;
 
+  /// The estimated size in the log of one extent (a reference to a chunk of a task's output).
   private static final int EXTENT_BYTES = 32;
 
   private final List<TaskResult> results = new ArrayList<>();
@@ -50,7 +51,8 @@ public final class UnrecordedResults {
         || (!results.isEmpty() && (expedited || now - sinceNanos >= MAX_WAIT_NANOS));
   }
 
-  /// Whether the catalog may lack this result.
+  /// Whether the catalog may lack this result. After [#drop], this is true of every result, because
+  /// the buffer no longer knows which ones were never recorded.
   boolean mayBeUnrecorded(TaskResult result) {
     return dropped || results.contains(result);
   }

@@ -34,7 +34,8 @@ import java.util.function.Consumer;
 /// sent to the catalog. The other attempts are discarded. A task fails when its last attempt fails.
 ///
 /// A worker has a limited number of *places* for started tasks. A discarded attempt keeps its place
-/// until the worker reports that the attempt has finished computing or ended.
+/// until the worker reports that the attempt has finished computing or ended. A *slot* is the
+/// capacity to compute one task, and a worker may have more places than slots.
 ///
 /// Each new balancer has a higher `epoch`, so an attempt with a lower epoch was started by an
 /// earlier balancer. The epoch is 0 on a standalone node.
@@ -106,6 +107,7 @@ final class AttemptTable {
     LiveJob job = choice.live();
     WorkerLoad worker = choice.worker();
     int task = choice.piece().task();
+    // If the task already has an attempt, it stays in the running state and only gets a new try.
     if (job.attempts.containsKey(task)) {
       job.run.stage().updateHistory(task, history -> history.next(choice.cause()));
     } else {
@@ -125,6 +127,7 @@ final class AttemptTable {
     if (local) {
       job.placement.resetLocalityWait(worker.node());
     }
+    // Add the attempt to the job's attempt log. On a standalone node, all input counts as local.
     job.run
         .attempts()
         .started(
@@ -246,8 +249,10 @@ final class AttemptTable {
     }
   }
 
+  /// Makes an attempt's result the result of its task, and discards the task's other attempts.
   private void accept(LiveAttempt attempt, TaskResult result, long now) {
     LiveJob job = attempt.live;
+    // If an earlier balancer started the attempt, only the worker knows how long it took.
     if (attempt.id.epoch() < epoch) {
       job.run.attempts().finishedAfter(attempt.id, result.elapsedMillis());
     }
@@ -259,6 +264,9 @@ final class AttemptTable {
     job.run.finished(result, now);
   }
 
+  /// Records a failed attempt. A `LOST` failure isn't the program's fault, so it counts against the
+  /// worker, which the job avoids for a while. If the task has no other attempt running, the job
+  /// decides whether to retry it. A task that failed on a volunteer PC isn't given to one again.
   private void fail(LiveAttempt attempt, TaskFailure failure, Outcome outcome, long now) {
     LiveJob job = attempt.live;
     int task = attempt.piece.task();
@@ -316,6 +324,8 @@ final class AttemptTable {
     }
   }
 
+  /// Describes the failure of an attempt whose worker is gone. The program is held responsible only
+  /// once too many workers have died while running this task.
   private static TaskFailure workerLostFailure(LiveAttempt attempt) {
     JobRun run = attempt.live.run;
     int deaths = run.stage().history(attempt.piece.task()).deaths();
@@ -361,6 +371,7 @@ final class AttemptTable {
   /// Lets the workers forget results that have been recorded in the catalog.
   void release(LiveJob job) {
     Map<NodeId, List<AttemptId>> recorded = new HashMap<>();
+    // Results are recorded oldest first. If 5 are unreleased and 2 unrecorded, release the first 3.
     while (job.unreleasedResults.size() > job.run.unrecordedTasks()) {
       LiveJob.AcceptedAttempt accepted = job.unreleasedResults.removeFirst();
       recorded

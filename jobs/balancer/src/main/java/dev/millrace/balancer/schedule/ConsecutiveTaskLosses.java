@@ -10,7 +10,9 @@ import java.util.Optional;
 /// thread-safe.
 ///
 /// One failover can cost a worker all its running tasks, so these count as a single *round*. A new
-/// round begins with the loss of a task that was started after the previous round began.
+/// round begins with the loss of a task that was started after the previous round began. For
+/// example, losing eight running tasks at once is one round, and then losing their replacements is
+/// a second. The worker is reported from the third round on.
 final class ConsecutiveTaskLosses {
   private static final int MIN_REPORTED_ROUNDS = 3;
 
@@ -30,6 +32,7 @@ final class ConsecutiveTaskLosses {
   private long lastRoundNanos;
   private String lastError = "";
 
+  /// @param startedNanos when the lost task was started
   void recordLoss(long startedNanos, String error, long now) {
     if (tasks++ == 0) {
       firstRoundNanos = now;

@@ -61,6 +61,7 @@ record FairShare(WorkerLoad worker, int allSlots, long now) {
       return next;
     }
     LiveJob best = null;
+    // Only recent jobs can use a reserved place, and they are at the end of `jobs`.
     for (LiveJob live :
         worker.onlyReservedPlacesLeft()
             ? jobs.reversed().stream().takeWhile(this::startedRecently).toList()
@@ -77,7 +78,9 @@ record FairShare(WorkerLoad worker, int allSlots, long now) {
     return next;
   }
 
+  /// Whether a job may start a task on this worker although no slot is free.
   private boolean mayUseExtraPlace(LiveJob live) {
+    // A cluster job whose next task is very short may fill all places.
     if (live.run.rule().clustered()
         && live.run.next(now).filter(live.run.stage()::isShortPiece).isPresent()) {
       return true;

@@ -20,6 +20,8 @@ final class InputPackingLimit {
 
   static int inputsPerPiece(Admitted job) {
     Program program = job.spec().program();
+    // Never pack inputs that each get their own output (`--each`), or that each stand for one row
+    // of a parameter table.
     if (program.settings().each() || program.settings().rows()) {
       return 1;
     }

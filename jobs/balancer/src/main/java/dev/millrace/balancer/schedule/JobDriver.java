@@ -258,6 +258,7 @@ final class JobDriver implements Runnable {
       return;
     }
     JobFiles files = succeeded.files().orElseThrow();
+    // The catalog ends a workflow step as failed if its changes conflict with other writes.
     if (succeeded.state() == JobState.SUCCEEDED) {
       LOG.info(
           "event=job-succeeded job={} files={} bytes={}", id, files.count(), files.sizeBytes());
@@ -324,9 +325,9 @@ final class JobDriver implements Runnable {
         });
   }
 
-  /// Returns the job with its notes reloaded from the catalog, which adds a note when a job
-  /// replaces a file that had changed. The lookup is made only if the job has an overwrite policy
-  /// that allows it to replace any file.
+  /// Returns the job with its notes (remarks for the user) reloaded from the catalog. While it
+  /// publishes a result, the catalog adds a note if the result replaces a file that had changed.
+  /// The lookup is made only if the job has an overwrite policy that allows it to replace any file.
   private Job withStoredNotes(Job job) {
     if (job.spec().options().overwrite().isEmpty() || job.spec().options().protectsFiles()) {
       return job;
@@ -376,6 +377,8 @@ final class JobDriver implements Runnable {
   /// already ended in the catalog. After an output conflict, the error is reworded to tell the user
   /// how to recover.
   private void handlePublishRefused(MillraceException why) {
+    // The second branch detects an output conflict: a step has exceeded a quota, or another kind
+    // of job would replace a file that its overwrite policy protects.
     if (why.code() == ErrorCode.CANCELLED) {
       loadEndedJob();
     } else if (live.job.spec().program().isStep()
@@ -470,8 +473,8 @@ final class JobDriver implements Runnable {
             .flatMap(piece -> live.layout.segments(piece).stream())
             .map(Segment::label)
             .collect(Collectors.toSet());
-    // Use the options of the job as stored in the catalog, because only they include the cutoff of
-    // the overwrite policy.
+    // Use the options of the job as stored in the catalog. Only they include the overwrite policy's
+    // cutoff, the point after which a write to an output file counts as a conflicting change.
     JobSpec spec = live.admitted.spec().with(live.job.spec().options());
     return jobs.outputs()
         .storeFinished(id, spec, labels, OutputFileSet.filesToPublish(live.job, finished));

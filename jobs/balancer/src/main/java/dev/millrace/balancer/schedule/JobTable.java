@@ -159,10 +159,14 @@ final class JobTable {
   }
 
   JobProgress progress(LiveJob live, long now) {
+    // The job can expect an equal share of all slots, but no more than the slots that can run its
+    // program, or than its owner's quota.
     int slots = Math.min(pool.slots(live.program), live.ownerSlots.orElse(Integer.MAX_VALUE));
     int share = Math.min(slots, Math.max(1, pool.slots() / Math.max(1, jobs.size())));
     JobProgress progress = live.run.progress(now, share);
     Optional<String> resourceWaitReason = ResourceRule.waitReason(live, pool);
+    // Add the per-node statistics, and the first reason for waiting that applies. A standalone node
+    // adds them only while the job is waiting for memory or cores.
     return clustered() || resourceWaitReason.isPresent()
         ? progress.with(
             live.run
@@ -283,6 +287,8 @@ final class JobTable {
         inherited.take(one ->
             one.held().job().equals(live.job.id())
                 && (one.held().task().stage() <= stage.stage() || live.run.ended()));
+    // An earlier attempt that no worker holds is assumed to have crashed its worker, unless that
+    // worker's process has been running the whole time.
     live.missingAttempts.countCrashes(live.run, held, now);
     live.missingAttempts.clearBlameIfOutlived(
         live.run,
@@ -310,7 +316,8 @@ final class JobTable {
     }
   }
 
-  /// Starts as many attempts as the workers have capacity for.
+  /// Starts as many attempts as the workers have capacity for. Replacements for attempts on suspect
+  /// workers come first, then waiting tasks, and then duplicates of slow attempts (stragglers).
   void place(long now) {
     boolean checkSpeculation = speculationCheckDue && pool.size() > 1;
     speculationCheckDue = false;
@@ -399,6 +406,7 @@ final class JobTable {
       int stage = live.run.stage().stage();
       live.run.repeat(locations::isOutputLost);
       live.unreleasedResults.removeIf(accepted -> locations.isOutputLost(accepted.result()));
+      // If the job went back to an earlier stage, the running attempts have lost their input.
       if (live.run.stage().stage() != stage) {
         attempts.discardAll(
             live, TaskAttempt.Outcome.LOST, "an output of the stage before was lost", now);
@@ -490,6 +498,8 @@ final class JobTable {
 
   private PieceCutter cutter(InputLayout layout, Admitted job, int slots, PieceSizes sizes) {
     Call call = job.call();
+    // Present inputs that must stay in one task to the cutter as a single input: either all of
+    // them, or each group of inputs.
     InputLayout cut =
         call.readsInputsTogether()
             ? new InputLayout(List.of(layout.totalBytes()), List.of(""), 1)

@@ -25,7 +25,8 @@ final class LiveAttempt {
   final WorkerLoad worker;
   final TaskAttempt.Cause cause;
 
-  /// When the attempt's order was sent, or when it was created if it hasn't been sent yet.
+  /// When the attempt's *order* (the message that tells the worker to start it) was sent. Until
+  /// then, this is the time when the attempt was created.
   long startedNanos;
 
   /// The try number that the task was on when this attempt was created.
@@ -72,6 +73,8 @@ final class LiveAttempt {
     this.demand = worker.offer.capacity().shareFor(live.program.options().limits().times(factor));
     this.expectedToWait = !ResourceRule.hasFreeResources(live, worker);
     this.onTrial = live.deathsLeft(piece.task()) == 1;
+    // Show a repeated attempt as a TRIAL if it is the last chance for an *unconfined* task: one
+    // that can crash its worker, such as a plug-in or an unsandboxed command.
     this.cause =
         switch (choice.cause()) {
           case SUSPECT, RETRY, RESUMED ->

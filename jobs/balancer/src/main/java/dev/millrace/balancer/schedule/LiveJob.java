@@ -220,6 +220,8 @@ final class LiveJob {
       return reductionOrder(attempt, task);
     }
     boolean first = task.stage() == 0;
+    // Even after the final stage has begun, the job can go back to an earlier stage to recompute
+    // lost outputs. Such tasks write intermediate output.
     boolean writesJobResult = isFinalStage && !run.redoingStage();
     return new TaskOrder(
         attempt,
@@ -238,6 +240,9 @@ final class LiveJob {
         Bytes.EMPTY);
   }
 
+  /// Builds the order for the task that merges the pieces' partial results. Small results are sent
+  /// in the order itself, and the worker reads larger ones from the catalog. The task has no input
+  /// range and no output limit, and writes the whole result of the job.
   private TaskOrder reductionOrder(AttemptId attempt, TaskId task) {
     ReductionInput input =
         new ReductionInput(
@@ -289,6 +294,9 @@ final class LiveJob {
     begin(next.tasks(), next.last(), parts);
   }
 
+  /// Starts the next stage with `tasks` tasks, skipping those whose results are already recorded.
+  /// These tasks decide for themselves what to read, so their pieces are only nominal: each is an
+  /// equal share of the previous stage's output.
   void begin(int tasks, boolean lastStage, List<TaskResult> parts) {
     int number = run.stage().stage() + 1;
     List<TaskResult> done = recorded.stream().filter(task -> task.stage() == number).toList();

@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /// Keeps the balancer's view of volunteer PCs' reputations ([VolunteerTrust]) in sync with the
 /// catalog while jobs with volunteers are running. It saves new verdicts on their results, and
-/// reloads the reputations. Thread-safe.
+/// reloads the reputations. A *verdict* records whether a volunteer's result agreed with a second
+/// computation, was wrong, or was accepted unchecked. Thread-safe.
 public final class ReputationSync {
   private static final Logger LOG = LoggerFactory.getLogger(ReputationSync.class);
   private static final long REFRESH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);

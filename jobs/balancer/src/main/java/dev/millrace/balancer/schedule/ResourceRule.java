@@ -19,7 +19,9 @@ import java.util.Optional;
 final class ResourceRule {
   private ResourceRule() {}
 
-  /// Returns the workers that may be given a task of this job now.
+  /// Returns the workers that may be given a task of this job now. These are the workers with
+  /// enough free resources. If none of those has a free slot, the workers on which the task may
+  /// wait for resources are included too.
   static List<WorkerLoad> eligible(LiveJob live, List<WorkerLoad> workers) {
     if (!live.runsCommands()) {
       return workers;
@@ -41,6 +43,8 @@ final class ResourceRule {
             .grantable(worker.claims(), worker.offer.capacity());
   }
 
+  /// Whether a task may wait on this worker: the worker has no other task of the same job, and no
+  /// task that is already waiting for resources.
   private static boolean mayWait(LiveJob live, WorkerLoad worker) {
     return worker.attemptsOf(live) == 0
         && worker.claims().stream().allMatch(ResourceClaim::granted);

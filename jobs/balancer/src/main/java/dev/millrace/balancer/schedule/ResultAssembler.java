@@ -53,6 +53,8 @@ final class ResultAssembler {
 
   private static VersionWriteSpec writeSpec(
       Job job, VersionId version, int piece, boolean isEntireResult) {
+    // The three flags are `allowInline`, `md5` and `requireFull`. Only a task that writes the
+    // entire result may keep small content in the catalog, and computes an MD5.
     return new VersionWriteSpec(
         job.spec().outputBucket(),
         job.spec().outputKey(),
@@ -101,6 +103,8 @@ final class ResultAssembler {
     return Text.hex(digest.digest()) + "-" + results.size();
   }
 
+  /// Returns the result of a job that ends with a reduction: a single task that merges the partial
+  /// results of all other tasks.
   private static Stored reduced(Job job, TaskResult result) {
     ReductionResult reductionResult = ReductionResult.of(result.output(), result.state());
     return Stored.plain(

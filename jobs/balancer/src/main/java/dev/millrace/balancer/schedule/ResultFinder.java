@@ -40,6 +40,8 @@ public final class ResultFinder {
       return publishedResult(catalog.query(new CatalogQuery.GetJob(id)));
     }
     LiveJob live = found.get();
+    // The number of the first task whose output to return. No task has the number `MAX_VALUE`, so
+    // with that value `awaitRecorded` only waits for the job to end.
     int first =
         switch (live.call.combine()) {
           // A volunteer's piece may still be replaced until the job ends.

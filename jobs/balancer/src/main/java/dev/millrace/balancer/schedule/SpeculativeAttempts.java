@@ -39,6 +39,8 @@ final class SpeculativeAttempts {
 
   private SpeculativeAttempts() {}
 
+  /// Chooses an extra attempt for a task whose workers are all suspect. It may share a slot, but
+  /// may not use the capacity that is reserved for small, recently started jobs.
   static Optional<TaskPlacement.Choice> forSuspect(
       Collection<LiveAttempt> attempts, WorkerPool pool) {
     List<WorkerLoad> workers =
@@ -71,6 +73,9 @@ final class SpeculativeAttempts {
         Cause.STRAGGLER);
   }
 
+  /// Whether an attempt is slow enough to be duplicated. It must have been sent to its worker, and
+  /// be its task's only attempt on a responsive worker. The special cases are described in the
+  /// class comment. Unlike other attempts, one on a volunteer can straggle while storing output.
   private static boolean isStraggler(LiveAttempt attempt, long now) {
     StageRun stage = attempt.live.run.stage();
     long elapsed = now - attempt.startedNanos;

@@ -52,6 +52,7 @@ final class TaskPlacement {
   /// When each worker last lost an attempt.
   private final Map<NodeId, Long> lostNanos = new HashMap<>();
 
+  /// The length of the locality wait, as last computed by `hasWaited`.
   private long waitNanos;
 
   TaskPlacement(LiveJob live) {
@@ -72,11 +73,15 @@ final class TaskPlacement {
     // split again once the speed is known, and only the part beyond the last started piece can be
     // split again.
     int left = live.sizes.probe() && !stage.hasMeasuredPace() ? 1 : LOOK_AHEAD;
+    // The fallback if no local piece is found: the first remote piece whose holders are all busy.
     Piece remote = null;
     for (Iterator<Piece> pieces = stage.waiting().iterator(); left > 0 && pieces.hasNext(); ) {
       Piece piece = pieces.next();
       boolean isFirstAttempt = stage.history(piece.task()).cause() == TaskAttempt.Cause.FIRST;
+      // Retries don't count towards the limit on how many pieces are searched.
       left -= isFirstAttempt ? 1 : 0;
+      // The workers that may run this piece. They are the same for all first attempts, but differ
+      // from piece to piece for retries and in jobs that use volunteer PCs.
       List<WorkerLoad> possible =
           isFirstAttempt && !live.usesVolunteers()
               ? firstAttemptWorkers
@@ -117,6 +122,8 @@ final class TaskPlacement {
         : workersForRiskyTask(piece, preferred(capable, stage.history(piece.task()), now), pool);
   }
 
+  /// Leaves out the workers on which the task has failed, and then those that recently lost an
+  /// attempt of this job. Either step is skipped if it would leave no worker.
   private List<WorkerLoad> preferred(List<WorkerLoad> capable, RetryHistory history, long now) {
     lostNanos.values().removeIf(since -> now - since >= AVOID_NANOS);
     return without(without(capable, history.failedOn()), lostNanos.keySet());

@@ -26,6 +26,7 @@ final class VolumeLocations {
   private final Set<VolumeId> lost;
 
   private VolumeLocations(Map<VolumeId, Volume> earlier, Collection<Volume> read) {
+    // Share the earlier map instead of copying it if no volume has changed.
     boolean same = read.stream().allMatch(entry -> entry.equals(earlier.get(entry.id())));
     this.volumesById = same ? earlier : new HashMap<>(earlier);
     if (!same) {
@@ -73,7 +74,9 @@ final class VolumeLocations {
     return volumes(result).anyMatch(lost::contains);
   }
 
-  /// Whether some part of a task's output can't be read without these nodes.
+  /// Whether some part of a task's output can't be read without these nodes. A replicated volume
+  /// needs one remaining member, and an erasure-coded one needs as many as it has data shards.
+  /// Unknown volumes are assumed to be readable.
   boolean isUnreadableWithout(Set<NodeId> nodes, TaskResult result) {
     return volumes(result)
         .filter(volume -> !members(volume).isEmpty())

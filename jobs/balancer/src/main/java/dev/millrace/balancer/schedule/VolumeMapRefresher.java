@@ -42,9 +42,11 @@ final class VolumeMapRefresher {
   private final ReentrantLock reading = new ReentrantLock();
   private volatile VolumeLocations locations = VolumeLocations.NONE;
 
+  /// The highest volume id seen so far. Ids increase, so new volumes are listed after it.
   @GuardedBy("reading")
   private Optional<VolumeId> newest = Optional.empty();
 
+  /// The id after which the next page of the rotation begins, or empty to begin at the first page.
   @GuardedBy("reading")
   private Optional<VolumeId> cursor = Optional.empty();
 
@@ -84,11 +86,14 @@ final class VolumeMapRefresher {
     Map<VolumeId, Volume> read = new HashMap<>();
     Page<Volume> rotatingPage = readPage(cursor, read, unreadVolumes);
     boolean atEnd = rotatingPage.last();
+    // Read a page that starts at each needed volume that is still unread. A listing begins after
+    // the given id, so pass the preceding id. Ids start at 1.
     while (!unreadVolumes.isEmpty()) {
       long before = unreadVolumes.removeFirst().value() - 1;
       readPage(
           before == 0 ? Optional.empty() : Optional.of(new VolumeId(before)), read, unreadVolumes);
     }
+    // Read the new volumes, unless the rotating page has already reached the end of the list.
     for (Optional<VolumeId> after = newest; !atEnd; ) {
       Page<Volume> page = readPage(after, read, unreadVolumes);
       atEnd = page.last();

@@ -28,6 +28,10 @@ import java.util.Set;
 /// For example, a new volunteer A returns digest X, and the piece then goes to a trusted volunteer
 /// B. If B also returns X, its result is accepted. If B returns Y, one of the cluster's workers
 /// computes the piece. If that gives Y too, B is recorded as having agreed, and A as wrong.
+///
+/// A volunteer is *accepted* unless it is suspended or revoked, and becomes *trusted* once enough
+/// of its results have been confirmed. A settled result carries `Evidence`: its digest, the
+/// volunteer that computed it, and a flag that is true if it went unchecked.
 final class VolunteerResultVerifier {
   private record Vote(VolunteerId volunteer, Sha256 digest) {}
 
@@ -70,6 +74,8 @@ final class VolunteerResultVerifier {
   Optional<TaskResult> verify(TaskResult result, WorkerOffer worker) {
     Optional<Sha256> digest = result.evidence().map(Evidence::digest);
     if (worker.volunteer().isEmpty()) {
+      // The cluster's own worker is always right. If a volunteer voted for the same digest, credit
+      // that volunteer in the evidence.
       Optional<Evidence> confirmed =
           votesOn(result.task()).stream()
               .filter(vote -> digest.equals(Optional.of(vote.digest)))
@@ -86,8 +92,12 @@ final class VolunteerResultVerifier {
     return addVote(result.task(), new Vote(volunteer, digest.get())).map(result::with);
   }
 
+  /// Counts a volunteer's vote. Returns the evidence if that settles the piece, or empty if the
+  /// piece must be computed again.
   private Optional<Evidence> addVote(int task, Vote vote) {
     List<Vote> earlier = List.copyOf(votesOn(task));
+    // If the job verifies only a sample, a trusted volunteer's result is accepted unchecked unless
+    // it is drawn for that sample.
     if (earlier.isEmpty()
         && use == VolunteerUse.SAMPLE
         && trust.trusts(vote.volunteer)

@@ -34,6 +34,8 @@ final class VolunteerTrust {
     return reputation != null && !reputation.suspended();
   }
 
+  /// Whether a volunteer is accepted and has had enough results confirmed that a job may check only
+  /// a sample of its results.
   boolean trusts(VolunteerId volunteer) {
     return reputations.getOrDefault(volunteer, VolunteerReputation.NEW).trusted();
   }

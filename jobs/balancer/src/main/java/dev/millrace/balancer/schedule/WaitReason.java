@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// Explains in one sentence why none of a job's tasks is running. Pure.
+///
+/// An *attempt* is one execution of a task, and a worker is *suspect* while it isn't responding.
 final class WaitReason {
   private WaitReason() {}
 
@@ -40,6 +42,7 @@ final class WaitReason {
       return "every worker is unresponsive or draining";
     }
     List<WorkerLoad> capable = pool.workersThatCanRun(live.program);
+    // If no worker can run the program, list what a worker would need.
     if (capable.isEmpty()) {
       SandboxLevel level = live.program.options().requiredSandbox().level();
       String sandbox =
@@ -67,9 +70,12 @@ final class WaitReason {
       };
     }
     Optional<Piece> next = live.run.next(now);
+    // Tasks are waiting but none may start yet, because they are pausing before a retry.
     if (next.isEmpty()) {
       return "an attempt was lost, and its task will be retried shortly";
     }
+    // After a new scheduler takes over, a task whose worker is missing is assumed to have crashed
+    // it. If the task may cause no more crashes, it isn't restarted while that worker may return.
     if (live.deathsLeft(next.get().task()) <= 0) {
       return "the worker that had task %s before the takeover has not returned"
           .formatted(new TaskId(live.run.stage().stage(), next.get().task()));

@@ -15,8 +15,12 @@ import java.util.Map;
 /// that it may be given at once. Tasks beyond the slots share them by time slicing. An attempt
 /// leaves its slot, and frees its place, once it is only storing its output.
 final class WorkerLoad {
+  /// The capacity that the worker advertises. `maxStartedTasks()` is its number of places.
   WorkerOffer offer;
+
+  /// Whether the worker has stopped responding, but hasn't been declared lost.
   boolean suspect;
+
   final ConsecutiveTaskLosses losses = new ConsecutiveTaskLosses();
 
   /// The worker's attempts that have not left their slot.
@@ -57,13 +61,15 @@ final class WorkerLoad {
   }
 
   /// Whether the only places left, if any, are those that [FairShare] reserves for small, recently
-  /// started jobs.
+  /// started jobs. As many places are reserved as there are slots: with 4 slots and 12 places, this
+  /// is true once 8 places are taken.
   boolean onlyReservedPlacesLeft() {
     return !slotFree() && takenPlaces >= offer.maxStartedTasks() - offer.slots();
   }
 
   /// Returns the memory and core reservations of the worker's commands, as far as the balancer
-  /// knows them.
+  /// knows them. They are numbered in order of arrival, and count as granted unless the attempt is
+  /// known or expected to be waiting.
   List<ResourceClaim> claims() {
     List<ResourceClaim> claims = new ArrayList<>();
     for (LiveAttempt attempt : commands) {
