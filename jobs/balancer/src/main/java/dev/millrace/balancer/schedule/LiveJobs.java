@@ -53,7 +53,8 @@ import java.util.stream.Stream;
 
 /// The thread-safe front end of the job scheduler (balancer). It adds locking, waiting and threads
 /// to [JobTable]. Each job has one virtual thread for its catalog operations ([JobDriver]), and its
-/// tasks run on the workers. See decision 34.
+/// tasks run on the workers. `epoch` is higher for each new balancer of a cluster and 0 on a
+/// standalone node, so `epoch > 0` means "in a cluster". See decision 34.
 public final class LiveJobs implements AutoCloseable {
   private static final long CANCEL_WAIT_NANOS = 10_000_000_000L;
 
@@ -193,7 +194,7 @@ public final class LiveJobs implements AutoCloseable {
     jobs.place(clock.nanoTime());
   }
 
-  /// Queues a directive, unless the worker is lost. If it returns, its attempts are rejected.
+  /// Queues a message, unless the worker is lost. A returning worker must drop its attempts anyway.
   private void send(WorkerDirective directive) {
     Worker worker = connected.get(directive.worker());
     if (worker != null) {
@@ -303,10 +304,10 @@ public final class LiveJobs implements AutoCloseable {
     if (withVolunteers) {
       volunteers.refresh();
     }
-    // A recorded reduction may depend on a volunteer's pieces that have to be recomputed.
+    // With volunteer PCs, redo the later stages: they may rest on results that must be recomputed.
     List<TaskResult> later =
         done.stream().filter(task -> task.stage() > 0 && !withVolunteers).toList();
-    // Exceeds any revision from an earlier balancer, even if the clock was set back.
+    // Start the job's change counter above any earlier balancer's, even if the clock was set back.
     long revision =
         epoch > 0
             ? epoch << REVISION_COUNTER_BITS
