@@ -138,7 +138,7 @@ final class ImageMounts {
       if (mountPoints.containsKey(next)) {
         continue;
       }
-      if (has(next, Need.FOLDER) && mountPointsBelow(next).allMatch(this::isReady)) {
+      if (has(next, Need.FOLDER) && mountPointsBelow(next).allMatch(this::imageHasMountPoint)) {
         options.addAll(mountOptions(next, next));
       } else {
         options.addAll(List.of("--dir", next.toString()));
@@ -151,7 +151,7 @@ final class ImageMounts {
     return mountPoints.keySet().stream().filter(point -> point.startsWith(folder));
   }
 
-  private boolean isReady(Path point) {
+  private boolean imageHasMountPoint(Path point) {
     return has(point, mountPoints.getOrDefault(point, Need.FOLDER));
   }
 

@@ -18,7 +18,7 @@ final class LauncherPool implements AutoCloseable {
 
   /// How many launchers have stayed idle since the last call of [#removeIdle].
   @GuardedBy("this")
-  private int unused;
+  private int idleSinceLastSweep;
 
   @GuardedBy("this")
   private boolean closed;
@@ -42,7 +42,7 @@ final class LauncherPool implements AutoCloseable {
   private synchronized @Nullable Launcher poll() {
     idle.removeIf(launcher -> !launcher.isReady());
     Launcher first = idle.poll();
-    unused = Math.min(unused, idle.size());
+    idleSinceLastSweep = Math.min(idleSinceLastSweep, idle.size());
     return first;
   }
 
@@ -52,16 +52,16 @@ final class LauncherPool implements AutoCloseable {
 
   /// Stops the launchers that weren't needed since the last call.
   synchronized void removeIdle() {
-    for (int i = 0; i < unused; i++) {
+    for (int i = 0; i < idleSinceLastSweep; i++) {
       idle.removeLast().close();
     }
-    unused = idle.size();
+    idleSinceLastSweep = idle.size();
   }
 
   @Override
   public synchronized void close() {
     closed = true;
-    unused = idle.size();
+    idleSinceLastSweep = idle.size();
     removeIdle();
   }
 }

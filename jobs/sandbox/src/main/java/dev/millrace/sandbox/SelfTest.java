@@ -249,7 +249,7 @@ final class SelfTest {
 
   private Optional<String> reuseProblem(BubblewrapStarter bubblewrap) {
     CleanupSteps cleanup = new CleanupSteps();
-    Function<SandboxRequest, RunningProgram> afterAnother =
+    Function<SandboxRequest, RunningProgram> startAsSecondRun =
         request -> {
           ReusableSandbox sandbox = ReusableSandbox.open(bubblewrap, request);
           cleanup.add(sandbox::close);
@@ -263,7 +263,7 @@ final class SelfTest {
                       ErrorCode.SANDBOX_INCOMPLETE, "the files of a run were not removed"));
         };
     try {
-      return probeIsolation(afterAnother, "sh").stream()
+      return probeIsolation(startAsSecondRun, "sh").stream()
           .filter(property -> !property.holds())
           .map(Property::detail)
           .findFirst();

@@ -42,8 +42,8 @@ final class SupervisedProcess implements RunningProgram {
   /// call before it dies.
   private static final int MAX_KILL_CHECKS = 2_000;
 
-  private static final long FIRST_SWEEP_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
-  private static final long LAST_SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long MIN_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /// The resources that make up an attempt.
   ///
@@ -161,14 +161,14 @@ final class SupervisedProcess implements RunningProgram {
   /// Kills the processes that remain after the outermost process has ended.
   private void killRemainingProcesses() {
     parts.killGroup().run();
-    long pauseNanos = FIRST_SWEEP_NANOS;
+    long pauseNanos = MIN_PAUSE_NANOS;
     for (int i = 0; i < MAX_KILL_CHECKS; i++) {
       if (parts.cgroup().empty()) {
         return;
       }
       parts.cgroup().killAll();
       LockSupport.parkNanos(pauseNanos);
-      pauseNanos = Math.min(2 * pauseNanos, LAST_SWEEP_NANOS);
+      pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
     }
     LOG.error("event=sandbox-processes-stay group={}", parts.cgroup().procsFiles());
   }
@@ -196,7 +196,7 @@ final class SupervisedProcess implements RunningProgram {
       if (parts.cgroup().remove()) {
         return;
       }
-      LockSupport.parkNanos(FIRST_SWEEP_NANOS);
+      LockSupport.parkNanos(MIN_PAUSE_NANOS);
     }
     LOG.error("event=control-group-stays group={}", parts.cgroup().procsFiles());
   }
@@ -373,9 +373,9 @@ final class SupervisedProcess implements RunningProgram {
   /// Waits until bubblewrap has created the namespaces and mapped the user, and returns the `/proc`
   /// folder of the first process inside the sandbox. Returns empty if the sandbox ends first.
   Optional<Path> awaitNamespaces() {
-    for (long pause = FIRST_SWEEP_NANOS;
+    for (long pause = MIN_PAUSE_NANOS;
         !end.isDone();
-        pause = Math.min(2 * pause, LAST_SWEEP_NANOS)) {
+        pause = Math.min(2 * pause, MAX_PAUSE_NANOS)) {
       for (ProcessStat child : ProcessStat.of(ProcessTree.children(parts.process().pid()))) {
         if (!child.read("uid_map").isEmpty()) {
           return Optional.of(Path.of("/proc/" + child.id()));

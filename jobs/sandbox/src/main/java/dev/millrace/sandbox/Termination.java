@@ -22,7 +22,7 @@ final class Termination {
   private static final Pattern CAUGHT_SIGNALS = Pattern.compile("(?md)^SigCgt:\\s+(\\p{XDigit}+)$");
 
   private final Supplier<List<ProcessStat>> members;
-  private final Set<Long> stopped = new HashSet<>();
+  private final Set<Long> keptSuspended = new HashSet<>();
 
   /// Sends the signals.
   ///
@@ -34,13 +34,13 @@ final class Termination {
     stopAll(members);
     for (ProcessStat member : members.get().reversed()) {
       if (member.isFirstInNamespace() || (member.id() == outermost && !handlesTerm(member))) {
-        stopped.add(member.id());
+        keptSuspended.add(member.id());
       } else {
         Libc.signal(member.id(), Libc.SIGTERM);
       }
     }
     members.get().reversed().stream()
-        .filter(member -> !stopped.contains(member.id()))
+        .filter(member -> !keptSuspended.contains(member.id()))
         .forEach(member -> Libc.signal(member.id(), Libc.SIGCONT));
   }
 
@@ -71,6 +71,6 @@ final class Termination {
     return Stream.generate(members)
         .limit(2)
         .flatMap(List::stream)
-        .allMatch(member -> member.isDead() || stopped.contains(member.id()));
+        .allMatch(member -> member.isDead() || keptSuspended.contains(member.id()));
   }
 }

@@ -48,8 +48,8 @@ final class UnsandboxedStarter {
     Map<String, String> environment = paths.environment();
     resources.exposedFiles().ifPresent(shown -> PythonSite.relocate(environment, shown));
     Process process = resources.starter().start(words, environment, scratch);
-    boolean ownSession = setsid.isPresent() && cgroup.procsFiles().isEmpty();
-    Runnable killGroup = ownSession ? () -> killSession(process.pid()) : () -> {};
+    boolean killBySession = setsid.isPresent() && cgroup.procsFiles().isEmpty();
+    Runnable killGroup = killBySession ? () -> killSession(process.pid()) : () -> {};
     return resources.watch(
         new SupervisedProcess.Parts(
             process, cgroup, request.limits(), () -> true, killGroup, cleanup, Optional.empty()));

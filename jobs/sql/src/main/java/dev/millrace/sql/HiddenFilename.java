@@ -35,8 +35,8 @@ final class HiddenFilename {
     final List<Integer> stars = new ArrayList<>();
     final List<String> aliases = new ArrayList<>();
     int fromTokenIndex = -1;
-    boolean selects;
-    boolean natural;
+    boolean hasSelectOrUpdate;
+    boolean hasNaturalJoin;
   }
 
   private final List<Token> tokens;
@@ -72,9 +72,9 @@ final class HiddenFilename {
           rewriteBlock(blocks.pop());
           blocks.push(new Block());
         }
-        case "select", "update" -> block.selects = true;
+        case "select", "update" -> block.hasSelectOrUpdate = true;
         case "from" -> block.fromTokenIndex = block.fromTokenIndex < 0 ? i : block.fromTokenIndex;
-        case "natural" -> block.natural = true;
+        case "natural" -> block.hasNaturalJoin = true;
         case "*" -> {
           if (isStar(i)) {
             block.stars.add(i);
@@ -93,12 +93,12 @@ final class HiddenFilename {
   /// Closes a bracketed block. Unless it is a subquery, its stars and aliases belong to the
   /// enclosing SELECT, as with a bracketed join or `columns(*)`.
   private void close(Block inner, Block outer) {
-    if (inner.selects || inner.fromTokenIndex >= 0) {
+    if (inner.hasSelectOrUpdate || inner.fromTokenIndex >= 0) {
       rewriteBlock(inner);
     } else {
       outer.stars.addAll(inner.stars);
       outer.aliases.addAll(inner.aliases);
-      outer.natural |= inner.natural;
+      outer.hasNaturalJoin |= inner.hasNaturalJoin;
     }
   }
 
@@ -130,11 +130,11 @@ final class HiddenFilename {
     if (block.aliases.isEmpty() || block.fromTokenIndex < 0) {
       return;
     }
-    if (block.natural && block.aliases.size() > 1) {
+    if (block.hasNaturalJoin && block.aliases.size() > 1) {
       throw QueryText.invalid(
           "a NATURAL JOIN would compare filename too", "name its columns with USING");
     }
-    if (!block.selects) {
+    if (!block.hasSelectOrUpdate) {
       insertions.put(
           tokens.get(block.fromTokenIndex).start(),
           " SELECT * EXCLUDE (" + columns(block.aliases) + ") ");
