@@ -33,10 +33,16 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
       """
           .formatted(MARK, BackgroundProcesses.HOLD);
 
+  /// Defines `_list_files` for the working folder and its subfolder `out`. That subfolder exists
+  /// before the command starts, so only the files in it are reported.
   private static final String LIST_FILES = listFiles("*", "* out/*");
 
-  /// The script that wraps the command. It discards the shell's own standard error, because the
-  /// shell would print a message there if a signal ended the command.
+  /// The script that wraps the command. Its arguments are the two from [#arguments], followed by
+  /// the command. It runs the command, waits for the background processes if the exit status counts
+  /// as success, reports the new files, and exits with the command's status.
+  ///
+  /// The real standard error is kept on descriptor 3, for the command and the reports. The shell's
+  /// own is discarded, because the shell would print a message there if a signal ended the command.
   private static final String SCRIPT =
       AWAIT_BACKGROUND_FUNCTION
           + LIST_FILES
@@ -104,6 +110,9 @@ public record CommandWrapper(List<Integer> okStatuses, int maxNames) {
         new ArrayList<>(image.isPresent() ? HostTools.command("sh") : List.of("/usr/bin/sh"));
     words.addAll(List.of("-c", SCRIPT, "sh"));
     words.addAll(arguments());
+    // In a container image, the shell must not get the program's environment variables. So it
+    // isn't put in front of the command, but in front of the image's supervisor, which is the list
+    // of words that runs the command and is started without those variables.
     if (image.isPresent()) {
       words.addAll(image.get().supervisor());
       return request.withEnvironment(image.get().withSupervisor(words));

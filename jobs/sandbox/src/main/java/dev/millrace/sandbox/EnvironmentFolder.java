@@ -43,6 +43,9 @@ public record EnvironmentFolder(Path host, List<Path> prefixes, Access access) {
   public EnvironmentFolder {
     prefixes =
         prefixes.stream().filter(prefix -> !prefix.toString().equals(INSIDE)).distinct().toList();
+    // Each prefix must be a normalized absolute path without control characters, must not be
+    // reserved, and must not be inside another prefix. (Every prefix starts with itself, so a count
+    // above 1 means that it is inside another one.)
     for (Path prefix : prefixes) {
       if (!prefix.isAbsolute()
           || !prefix.normalize().equals(prefix)

@@ -20,6 +20,8 @@ final class ExitClassifier {
   /// @param status the exit status of the outermost process. A status above 128 means that a signal
   ///   ended this process or the one that it waited for
   /// @param ran whether the sandbox was set up and the program was executed
+  /// @param ranOutOfMemory whether the kernel killed a process because the cgroup had reached its
+  ///   memory limit. This can happen even if `cause` is `NONE`
   /// @param stderrHead the beginning of standard error, which explains why the program didn't start
   record Observation(
       int status, boolean ran, Cause cause, boolean ranOutOfMemory, String stderrHead) {}

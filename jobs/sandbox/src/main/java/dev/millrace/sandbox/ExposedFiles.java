@@ -48,8 +48,8 @@ final class ExposedFiles {
   @GuardedBy("this")
   private long uses;
 
-  /// A copy of `host`. `users` is the number of attempts using it, and `lastUse` is the sequence
-  /// number of its latest use.
+  /// A copy of `host`. `users` is the number of [#expose] calls that haven't been released yet, and
+  /// `lastUse` is the sequence number of the latest call.
   private record Copy(Path host, int users, long lastUse) {}
 
   private ExposedFiles(Path folder, boolean runsAsRoot) {
@@ -57,6 +57,9 @@ final class ExposedFiles {
     this.runsAsRoot = runsAsRoot;
   }
 
+  /// Sets up the folder with the files that every sandbox gets: its `/etc/passwd`, `/etc/group` and
+  /// `/etc/hosts`, and the [PythonSite] module.
+  ///
   /// @param folder the folder for copies. It is created, or emptied if it exists
   /// @param runsAsRoot whether this process runs as root
   static ExposedFiles open(Path folder, boolean runsAsRoot) throws IOException {
@@ -82,8 +85,8 @@ final class ExposedFiles {
     return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
   }
 
-  /// Sets a file's mode. If this process runs as root, it also gives the file to the group of
-  /// sandboxed programs.
+  /// Opens up a file to sandboxed programs by setting its mode; it doesn't open a stream. If this
+  /// process runs as root, it also gives the file to the programs' group.
   void open(Path file, String mode) throws IOException {
     if (runsAsRoot) {
       Files.setAttribute(file, "unix:gid", RunAs.UNPRIVILEGED_HOST_ID, LinkOption.NOFOLLOW_LINKS);

@@ -34,6 +34,7 @@ final class ForeignBinary {
       return Optional.empty();
     }
     String magic = HexFormat.of().formatHex(head, 0, CLASS_OFFSET);
+    // The first four bytes identify the format. These are the bytes of ELF, which Linux uses.
     if (magic.equals("7f454c46")) {
       return head.length < HEAD_BYTES
           ? Optional.of("an unknown machine (its ELF header is truncated)")
@@ -47,6 +48,8 @@ final class ForeignBinary {
     };
   }
 
+  /// Names the architecture in an ELF header, or returns empty for a 64-bit little-endian program
+  /// for `here`. The architecture is the two-byte field `e_machine`, in the file's own byte order.
   private static Optional<String> elf(byte[] head, Architecture here) {
     boolean little = head[BYTE_ORDER_OFFSET] == LITTLE_ENDIAN;
     int low = head[little ? MACHINE_OFFSET : MACHINE_OFFSET + 1] & 0xFF;

@@ -71,6 +71,9 @@ public record ImageFiles(Path root) {
   ///
   /// @return the path in the image, without links; empty if the path doesn't exist
   public Optional<Path> resolve(Path pathInImage) {
+    // `at` is the part that is already resolved, and `names` are the components still to visit. A
+    // link is replaced by the components of its target: if `/bin` points to `usr/bin`, the names
+    // [bin, sh] become [usr, bin, sh].
     Deque<Path> names = new ArrayDeque<>();
     pathInImage.forEach(names::add);
     Path at = ROOT_PATH;
@@ -136,6 +139,9 @@ public record ImageFiles(Path root) {
     return table + (table.isEmpty() || table.endsWith("\n") ? "" : "\n") + entry;
   }
 
+  /// Makes a folder of the image writable for its owner, and returns its path on the host. If the
+  /// path doesn't lead to a folder, whatever is there is replaced by a new folder.
+  ///
   /// @param pathInImage a path directly below the root
   private Path writableFolder(Path pathInImage) throws IOException {
     Optional<Path> found = resolveFolder(pathInImage).map(this::onHost);

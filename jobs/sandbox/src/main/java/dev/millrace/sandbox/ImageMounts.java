@@ -121,7 +121,11 @@ final class ImageMounts {
     return options;
   }
 
+  /// Adds the options that fill the rebuilt `folder` with the image's entries, and rebuilds its
+  /// subfolders where necessary.
   private void rebuild(Path folder, List<String> options) throws IOException {
+    // Find the direct children that are, or contain, a mount point. For the folder `/opt` and the
+    // mount point `/opt/data/run1`, that is `/opt/data`. All other entries are mounted as they are.
     Set<Path> leadingToMountPoints = new TreeSet<>();
     mountPointsBelow(folder)
         .forEach(point ->
@@ -134,6 +138,8 @@ final class ImageMounts {
         }
       }
     }
+    // A child that is itself a mount point is left out. Any other child is mounted as a whole if
+    // the image already has all the mount points below it, and is rebuilt otherwise.
     for (Path next : leadingToMountPoints) {
       if (mountPoints.containsKey(next)) {
         continue;

@@ -35,6 +35,7 @@ public record ImageRoot(
               .formatted(binds.size(), MAX_BINDS));
     }
     List<Path> points = binds.stream().map(Bind::path).toList();
+    // Every path starts with itself, so a count above 1 means a duplicate or a nested mount point.
     for (Path point : points) {
       if (points.stream().filter(point::startsWith).count() > 1) {
         throw MillraceException.invalid(

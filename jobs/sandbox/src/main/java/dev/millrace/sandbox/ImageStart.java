@@ -62,7 +62,11 @@ final class ImageStart {
 
   /// Returns the script that restores the program's variables and executes its arguments. The
   /// script copies the neutral variables into its first arguments, unsets the variables, exports
-  /// those arguments, and then shifts them away.
+  /// those arguments, and then shifts them away. For one variable, it is:
+  ///
+  /// ```
+  /// set -- "$_v0" "$@"; umask 022; unset HOME … _v0; export "${1}"; shift 1; exec "$@"
+  /// ```
   private static String execScript(SandboxRequest request) {
     int count = request.environment().size();
     if (count == 0) {

@@ -123,6 +123,7 @@ final class InstalledFiles {
         return false;
       }
       List<ExposedPath> parts = new ArrayList<>();
+      // If anything in a folder must stay hidden, expose its other entries one by one instead.
       if (folder && !addAll(path, parts)) {
         all.addAll(parts);
         return false;

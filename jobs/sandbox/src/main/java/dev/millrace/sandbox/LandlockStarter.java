@@ -100,6 +100,8 @@ final class LandlockStarter implements ProgramStarter {
     cgroup.limit(request.limits());
     joinCgroup(cgroup, process);
     process.getOutputStream().write(StartScript.GO.getBytes(UTF_8));
+    // Here the program always counts as started, there are no processes outside `group` to kill,
+    // and no `DiskScratch` folder is used.
     return resources.watch(
         new SupervisedProcess.Parts(
             process, group, request.limits(), () -> true, () -> {}, cleanup, Optional.empty()));
@@ -163,6 +165,9 @@ final class LandlockStarter implements ProgramStarter {
             "filter",
             SeccompAllowList.compile(
                 resources.architecture().orElseThrow(), landlockAbi, relaxed, unpacks));
+    // The pipes are the program's standard input, output and error. Each `ReusablePipe` holds a
+    // read end of its own, which keeps the pipe in existence until both sides have opened it by its
+    // path. These spare ends are closed as soon as the shell has started.
     CleanupSteps spareEnds = new CleanupSteps();
     try {
       List<ReusablePipe> pipes = List.of(pipe(spareEnds), pipe(spareEnds), pipe(spareEnds));

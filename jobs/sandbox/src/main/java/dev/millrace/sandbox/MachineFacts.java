@@ -46,6 +46,7 @@ interface MachineFacts {
   /// Whether systemd manages this machine and its cgroup hierarchy.
   boolean usesSystemd();
 
-  /// Folders that root can create and that unprivileged users can read, in order of preference.
+  /// Folders that root can create and that unprivileged users can read, in order of preference. A
+  /// node that runs as root keeps the files for its programs in one, because they run unprivileged.
   List<Path> publicFolders();
 }

@@ -20,6 +20,7 @@ public record MachineSize(long memoryBytes, int processors) {
         CgroupMounts.parse(
             CgroupFiles.read(Path.of("/proc/self/mountinfo")),
             CgroupFiles.read(Path.of("/proc/self/cgroup")));
+    // The mask is hexadecimal, as in `ff,ffffffff`, with one bit for each core that may be used.
     return Optional.of(
         new MachineSize(
             Math.min(totalBytes, memoryLimit(groups)),
@@ -48,6 +49,7 @@ public record MachineSize(long memoryBytes, int processors) {
         at != null && at.startsWith(place.mount());
         at = at.getParent()) {
       String limit = CgroupFiles.read(at.resolve(file));
+      // "No limit" is `max` in cgroups version 2, and a number of 19 digits in version 1.
       if (limit.matches("\\d{1,18}")) {
         lowest = Math.min(lowest, Long.parseLong(limit));
       }

@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Set;
 
 /// Stands in for cgroups on a machine that has no usable ones. It limits and measures nothing.
+///
+/// @param detail why there are no usable cgroups
+/// @param remedy what the owner of the machine can do about it
 record NoCgroups(String detail, String remedy) implements CgroupFactory {
   @Override
   public Set<Controller> controllers() {

@@ -63,7 +63,10 @@ final class PolledGroup implements Cgroup {
   private long lastBusyPoll;
 
   private volatile long polledMemoryBytes;
+
+  /// The number of the poll at which shared pages are next measured (see [#sampleMemory]).
   private volatile long nextProportionalPoll;
+
   private final AtomicLong memoryPeakBytes = new AtomicLong();
   private final AtomicLong polls = new AtomicLong();
 
@@ -114,6 +117,8 @@ final class PolledGroup implements Cgroup {
     return ProcessStat.of(process.pid()).map(ProcessStat::childCpuNanos).orElse(0L);
   }
 
+  /// Lists the root's descendants. As a side effect, this updates `seenProcesses`, `cpuNanos` and
+  /// `lastBusyPoll`, which is why some callers ignore the result.
   @Override
   public synchronized List<ProcessStat> members() {
     seenProcesses.values().removeIf(process -> !process.isAlive());
@@ -144,6 +149,7 @@ final class PolledGroup implements Cgroup {
         > limits.processes() + CgroupFactory.SANDBOX_PROCESSES) {
       return Cause.OUT_OF_PROCESSES;
     }
+    // Files in the sandbox's in-memory file systems count towards the memory limit.
     long fileBytes = 0;
     for (String mount : inMemoryMounts) {
       long usedBytes = members.isEmpty() ? 0 : usedBytes(members.getLast(), mount);
@@ -189,6 +195,14 @@ final class PolledGroup implements Cgroup {
         memory(members, fileBytes, true).totalBytes());
   }
 
+  /// Adds up the processes' private memory (anonymous pages and swap) and their shared memory.
+  ///
+  /// The `Rss…` and `VmSwap` fields of `/proc/PID/status` count a page in full for every process
+  /// that uses it. The `Pss` fields of `smaps_rollup` divide it among those processes, and are
+  /// preferred if they were read and the kernel has them.
+  ///
+  /// @param fileBytes the size of the files in memory. A process that maps such a file also reports
+  ///   it as shared memory, so only the larger of the two figures is added to the total
   /// @param proportional whether pages that several processes share count only once, which is
   ///   slower to measure
   private static Memory memory(List<ProcessStat> members, long fileBytes, boolean proportional) {
@@ -212,6 +226,9 @@ final class PolledGroup implements Cgroup {
         largestKib * ByteUnits.KIB + fileBytes);
   }
 
+  /// Returns the space used in one of the sandbox's file systems, which is reached through the root
+  /// folder of one of its processes. If that path is on the same device as the host's own `mount`,
+  /// the process doesn't see the sandbox's file system yet.
   private static long usedBytes(ProcessStat member, String mount) {
     Path inside = Path.of("/proc/" + member.id() + "/root" + mount);
     try {
@@ -243,6 +260,7 @@ final class PolledGroup implements Cgroup {
       // Suspend bubblewrap before listing its descendants. Otherwise it could start a child after
       // the listing, and once bubblewrap is killed, that child would wait for it forever.
       Libc.signal(root.pid(), Libc.SIGSTOP);
+      // Wait until bubblewrap is stopped (state `T`), dead or gone.
       CgroupFiles.awaitCondition(() ->
           ProcessStat.of(root.pid())
               .filter(stat -> stat.state() != 'T' && !stat.isDead())

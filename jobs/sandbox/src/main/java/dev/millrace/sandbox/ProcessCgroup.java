@@ -42,8 +42,9 @@ public final class ProcessCgroup implements AutoCloseable {
   }
 
   private void join(SandboxLimits limits) throws IOException {
-    // Nothing may stay on the disk, so the list of folders is not kept.
-    // house: it holds the names of control groups
+    // `CgroupFinder` lists the cgroups that it creates in a file, for cleaning up after a crash. A
+    // volunteer must leave nothing on the disk, so it gets a temporary file that is deleted below.
+    // house: the file needs no encryption, because it holds only the names of cgroups
     Path folderListFile = Files.createTempFile(NAME, "");
     CgroupFactory cgroupFactory;
     try {
@@ -54,6 +55,10 @@ public final class ProcessCgroup implements AutoCloseable {
     Cgroup created = cgroupFactory.create(Long.toString(facts.processId()));
     cgroup = Optional.of(created);
     created.limit(limits);
+    // Join the new cgroup in each hierarchy. `folder` is `<parent>/millrace-volunteer/<pid>`, and
+    // `base` is the folder above it. On close, the process moves to `<parent>`. Under version 2, a
+    // cgroup that enables controllers for its children can't hold processes itself, so the process
+    // moves to `<parent>/supervisor` if that exists.
     for (Path file : created.procsFiles()) {
       Path folder = Objects.requireNonNull(file.getParent());
       Path base = Objects.requireNonNull(folder.getParent());

@@ -34,6 +34,8 @@ final class ProcessIds {
   /// They are tried in order.
   private static final List<Long> RANGES = List.of(4_000_000L, 30_000L);
 
+  /// Tries each argument as the namespace's last used id, and stops at the first one that the
+  /// kernel accepts. The kernel refuses an id above `kernel.pid_max`.
   private static final String SCRIPT =
       "for id; do echo $id > /proc/sys/kernel/ns_last_pid && break; done";
 
@@ -84,11 +86,15 @@ final class ProcessIds {
       words.add("--preserve-credentials");
     }
     words.addAll(List.of(shell.toString(), "-c", SCRIPT, "sh"));
+    // `fraction / 2^32` is between 0 and 1. Scale it to each range, and add 2 to stay above the id
+    // of the sandbox's first process: one half gives the arguments 2000002 and 15002.
     long fraction = Integer.toUnsignedLong(position.addAndGet(GOLDEN_STEP));
     RANGES.forEach(range -> words.add(Long.toString(2 + ((fraction * range) >>> Integer.SIZE))));
     return words;
   }
 
+  /// Returns the `/proc` path through which `nsenter` can open one of this process's descriptors,
+  /// and registers the descriptor to be closed.
   private static Path path(int descriptor, CleanupSteps descriptors) throws IOException {
     if (descriptor < 0) {
       throw new IOException("the sandbox's namespaces can't be opened");

@@ -28,6 +28,8 @@ record ProcessStat(
   /// Linux reports times in hundredths of a second.
   private static final long TICK_NANOS = 10_000_000;
 
+  /// The `NSpid` line lists the process's id in each PID namespace, from the outermost to its own.
+  /// This matches a line with several ids of which the last is 1, such as `NSpid: 4711 1`.
   private static final Pattern FIRST_IN_NAMESPACE = Pattern.compile("(?md)^NSpid:\\t.*\\t1$");
 
   private static final Pattern NUMBER = Pattern.compile("(?md)^(\\w+):\\s+(\\d{1,15})(?: kB)?$");
@@ -35,6 +37,8 @@ record ProcessStat(
   /// Reads the state of a process, or returns empty if the process is gone.
   static Optional<ProcessStat> of(long id) {
     String line = read(id, "stat");
+    // The line begins like `4711 (python3) S 4700`, and the name may itself contain spaces and
+    // parentheses. `field` takes the field numbers of the manual page, in which the state is 3.
     int nameEnd = line.lastIndexOf(')');
     if (nameEnd < 0) {
       return Optional.empty();

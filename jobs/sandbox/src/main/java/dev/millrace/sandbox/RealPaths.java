@@ -26,6 +26,9 @@ public final class RealPaths {
 
   /// A lookbehind for the start of a path. A path starts a word, or follows a short option as in
   /// `-I/program/lib`. It doesn't follow an expansion, as in `"$dir"/program/lib`.
+  ///
+  /// The first group requires either that the previous character can't be part of a path, or that
+  /// a short option precedes. The other two rule out `$name"`, and `}"` or `)"`.
   private static final String PATH_START =
       "(?:(?<![\\p{L}\\p{N}_/.~})*-])|(?<=\\s-[A-Za-z]))(?<!\\$\\w{1,64}\")(?<![})]\")";
 
@@ -40,11 +43,19 @@ public final class RealPaths {
   private static final String ENVIRONMENT_FOLDERS =
       EnvironmentFolder.INSIDE + "/(?:bin|etc|include|lib|libexec|share)";
 
+  /// The variable that holds the name of the job's input file. It isn't a path in the sandbox, so
+  /// it is never rewritten.
   private static final String INPUT_LABEL = "MILLRACE_INPUT";
 
   private final SandboxRequest request;
+
+  /// The folder that stands in for the sandbox's `/`: `/program/a.py` becomes
+  /// `<root>/program/a.py`.
   private final Path root;
+
   private final Path scratch;
+
+  /// Matches the paths that are replaced even in the middle of a text.
   private final Pattern ownFile;
 
   /// @param folder the run's real folder. It must contain the subfolder `program`, and a link to
@@ -53,6 +64,7 @@ public final class RealPaths {
       throws IOException {
     this.request = request;
     this.root = withPlainName(folder, cleanup);
+    // If the scratch folder is below `folder`, reach it through `root` too, which may be an alias.
     this.scratch =
         scratch.equals(folder) || !scratch.startsWith(folder)
             ? scratch
@@ -79,6 +91,9 @@ public final class RealPaths {
     return alias;
   }
 
+  /// Builds `ownFile`. It matches the request's files, the uses of `/program` in `PROGRAM_FOLDER`,
+  /// the top-level entries of each read-only folder that the request mentions, and the standard
+  /// subfolders of `/env`. If there are none of these, the pattern is `(?!)`, which never matches.
   private static Pattern compileProgramFilePattern(SandboxRequest request) {
     StringJoiner paths =
         new StringJoiner("|", PATH_START + "(?:", ")" + PATH_END).setEmptyValue("(?!)");
@@ -153,6 +168,9 @@ public final class RealPaths {
     return rewriteText(value);
   }
 
+  /// Rewrites a text that may be a path as a whole, such as one argument or one entry of `PATH`. In
+  /// addition to what [#rewriteText] replaces, any leading `/env`, `/out` or `/program` is mapped
+  /// to its real folder, whether or not the rest of the path names a known file.
   private String rewriteWord(String word) {
     if (request.software().isPresent() && isWithin(word, EnvironmentFolder.INSIDE)) {
       return request.software().get().host()
@@ -162,6 +180,7 @@ public final class RealPaths {
     if (isWithin(word, "/out")) {
       return scratch + replaced;
     }
+    // If the word starts with a match of `ownFile`, then `replaced` already begins with `root`.
     return isWithin(word, "/program") && !ownFile.matcher(word).lookingAt()
         ? root + replaced
         : replaced;

@@ -58,10 +58,17 @@ final class ReusableSandbox implements AutoCloseable {
       CommandWrapper.INIT_SCRIPT_DEFINITIONS + StartScript.resource("init.sh");
 
   private final SupervisedProcess supervised;
+
+  /// The standard input, output and error of the runs, in that order.
   private final List<ReusablePipe> pipes;
+
+  /// The output of `init.sh`: the line `ready`, and then the exit status of each run.
   private final BufferedReader statuses;
+
   private final Path firstProcess;
   private final KernelFiles proc;
+
+  /// The state before the first run. The sandbox is reused only if a run leaves it in this state.
   private final SandboxState initialState;
 
   @GuardedBy("this")
@@ -168,6 +175,8 @@ final class ReusableSandbox implements AutoCloseable {
   /// Handles the exit status of a run. If the sandbox can't serve another run, it is told to exit
   /// with that status. The run then ends exactly like a program that has its own sandbox.
   private synchronized void finish(String status) {
+    // The last condition starts the idle timer: the sandbox's time limit ends it unless another run
+    // begins within `IDLE_MILLIS`. It is false if the sandbox is already being stopped.
     if (current != null
         && REUSABLE_STATUSES.contains(status)
         && runs < MAX_RUNS

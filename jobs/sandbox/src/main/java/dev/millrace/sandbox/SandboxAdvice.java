@@ -59,7 +59,9 @@ final class SandboxAdvice {
   private SandboxAdvice() {}
 
   /// Whether bubblewrap's error message shows that the machine doesn't allow namespaces. Only then
-  /// may Millrace fall back to a weaker sandbox level.
+  /// may Millrace fall back to a weaker sandbox level. The message must look like a failure to set
+  /// up namespaces, and [#forSetupFailure] must recognize its cause instead of giving the generic
+  /// advice.
   static boolean lacksNamespaces(String stderr, MachineFacts facts) {
     return NAMESPACE_SETUP_ERROR.matcher(stderr).matches()
         && !forSetupFailure(stderr, facts).equals(UPDATE_OR_REPORT);

@@ -92,8 +92,8 @@ public record SandboxReport(SandboxLevel level, List<Property> properties) {
     return !property.holds() && property.needed();
   }
 
-  /// Returns the resources whose limits this machine can't enforce, one word each, such as
-  /// `processors` for CPU time.
+  /// Returns the resources whose limits this machine can't enforce, one word each. The only one
+  /// that can be listed is `processors`, for CPU time.
   public List<String> unenforcedLimits() {
     boolean processors =
         properties.stream()

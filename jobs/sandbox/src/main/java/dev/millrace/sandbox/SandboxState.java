@@ -25,7 +25,8 @@ record SandboxState(Map<Path, List<Object>> files, List<String> inherited, Strin
   /// already shows a change.
   private static final int MAX_FILES = 16;
 
-  /// The field indexes of the nice value and the scheduling policy in proc_pid_stat(5).
+  /// The zero-based indexes of the nice value and the scheduling policy in `/proc/PID/stat`. The
+  /// manual page proc_pid_stat(5) counts from 1, and calls them fields 19 and 41.
   private static final int NICE = 18;
 
   private static final int POLICY = 40;

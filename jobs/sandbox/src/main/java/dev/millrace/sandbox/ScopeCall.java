@@ -52,6 +52,8 @@ final class ScopeCall {
     words.addAll(
         List.of(busctl.toString(), plan.usesUserManager() ? "--user" : "--system", "--quiet"));
     words.addAll(List.of("call", SERVICE, OBJECT, SERVICE + ".Manager", "StartTransientUnit"));
+    // The D-Bus signature lists the arguments: the unit's name, the job mode, an array of
+    // properties, and an array of auxiliary units. `busctl` takes each array's length first.
     words.addAll(List.of("ssa(sv)a(sa(sv))", unit, "fail"));
     words.add(Integer.toString(call.properties.size()));
     call.properties.forEach(words::addAll);
@@ -59,6 +61,8 @@ final class ScopeCall {
     return words;
   }
 
+  /// Returns the innermost systemd slice in a cgroup's path, such as `system.slice` for
+  /// `/system.slice/millrace.service`.
   private static Optional<String> slice(Path group) {
     Optional<String> last = Optional.empty();
     for (Path unit : group) {
@@ -69,6 +73,8 @@ final class ScopeCall {
     return last;
   }
 
+  /// @param type the D-Bus type: `s` for a string, `b` for a boolean, `t` for a 64-bit number, or
+  ///   `au` for an array of numbers, whose first value is its length
   private void property(String name, String type, String... values) {
     List<String> words = new ArrayList<>(List.of(name, type));
     words.addAll(List.of(values));

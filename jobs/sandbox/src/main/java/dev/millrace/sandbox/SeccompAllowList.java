@@ -20,23 +20,36 @@ import java.util.List;
 /// A program at that level usually runs with the node's user id. Landlock keeps it from opening the
 /// node's files and memory. This filter blocks the other things that a user may do to their own
 /// files and processes, and all networking.
+///
+/// The filter is a BPF program with one block of instructions for each call. In
+/// `filter.jump(test, operand, ifTrue, ifFalse)`, the last two numbers are how many instructions to
+/// skip. Each block begins with a jump that skips the rest of the block if the call is another one.
 final class SeccompAllowList {
   private enum Rule {
     ALLOW,
     DENY,
     /// Fails as on a file system without the feature, which tools tolerate.
     UNSUPPORTED,
+    /// Allowed, except with the flags that Landlock doesn't check (see the method `open`).
     OPEN,
+    /// Like [#OPEN], for `openat`, whose flags are its third argument.
     OPEN_AT,
+    /// Allowed only if Landlock is new enough to check truncation.
     TRUNCATE,
     /// Allowed in mode 0. The other modes can take disk space beyond the limit of a file's size.
     FALLOCATE,
+    /// Allowed for the `FCNTL_COMMANDS`.
     FCNTL,
+    /// Allowed for the `IOCTL_REQUESTS`.
     IOCTL,
+    /// Allowed for Unix sockets of the stream and sequenced-packet types.
     SOCKET_PAIR,
+    /// Allowed for the caller's own priority.
     PRIORITY,
     /// Allowed for process 0, which means the caller.
     SELF,
+    /// Allowed if the request is `relaxed`, or if Landlock is new enough to keep signals inside the
+    /// sandbox. A signal to all of the user's processes is always denied.
     SIGNAL,
     /// A call that changes file metadata. Unless the request is `relaxed`, it succeeds without
     /// effect, so that `tar`, `cp` and `gzip` work.
@@ -54,11 +67,17 @@ final class SeccompAllowList {
           .map(line -> line.split(" +"))
           .toList();
 
+  /// The first Landlock version that checks truncation.
   private static final int TRUNCATE_ABI = 3;
+
+  /// The first Landlock version that can keep signals inside the sandbox.
   static final int SIGNAL_ABI = 6;
 
   private static final int DENIED = ERRNO | EPERM;
+
+  /// Skips the call and returns error number 0, so the program sees a success.
   private static final int IGNORED = ERRNO;
+
   private static final int ENOTTY = 25;
   private static final int EOPNOTSUPP = 95;
 
@@ -173,6 +192,8 @@ final class SeccompAllowList {
     allowOrDeny();
   }
 
+  /// Adds the block for `utimensat`. Its three results apply, in order, to an open file, to a path
+  /// with explicit times, and to a path without times, which stands for the current time.
   private void touch(int call, boolean relaxed) {
     filter.jump(JUMP_EQUAL, call, 0, 7);
     filter.add(LOAD_WORD, ARGUMENT_1); // the path, or 0 for an open file

@@ -61,7 +61,10 @@ final class SeccompFilter {
   static final int ARGUMENT_2 = 32;
   private static final int TIOCSTI = 0x5412;
   private static final int TIOCLINUX = 0x541C;
+
+  /// `AF_UNIX`, `AF_INET`, `AF_INET6` and `AF_NETLINK`.
   private static final int[] ALLOWED_SOCKET_FAMILIES = {1, 2, 10, 16};
+
   private static final int LONGEST_JUMP = 255;
 
   private record Instruction(int code, int ifTrue, int ifFalse, int operand) {}
@@ -127,6 +130,7 @@ final class SeccompFilter {
             .flatMapToInt(OptionalInt::stream)
             .toArray();
     Check.that(denied.length < LONGEST_JUMP, "%d calls are denied", denied.length);
+    // A match skips the remaining comparisons and the ALLOW, and lands on the EPERM.
     for (int i = 0; i < denied.length; i++) {
       jump(JUMP_EQUAL, denied[i], denied.length - i, 0);
     }
@@ -138,6 +142,8 @@ final class SeccompFilter {
   /// when it isn't. Any other call continues with the next check.
   void addArgumentCheck(
       int number, int argument, int[] values, int resultIfMatch, int resultOtherwise) {
+    // Another call skips the load, all the comparisons and both returns. A matching value skips the
+    // remaining comparisons and the first return.
     jump(JUMP_EQUAL, number, 0, values.length + 3);
     add(LOAD_WORD, argument);
     for (int i = 0; i < values.length; i++) {

@@ -249,6 +249,7 @@ final class SelfTest {
 
   private Optional<String> reuseProblem(BubblewrapStarter bubblewrap) {
     CleanupSteps cleanup = new CleanupSteps();
+    // Starts the probe as the second run of a sandbox whose first run left files and unread input.
     Function<SandboxRequest, RunningProgram> startAsSecondRun =
         request -> {
           ReusableSandbox sandbox = ReusableSandbox.open(bubblewrap, request);
@@ -290,6 +291,8 @@ final class SelfTest {
             ".txt",
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r--r--")));
     Path shipped = resources.attemptFile("self-test", "");
+    // The outside process waits for input forever, and has this unique word on its command line.
+    // With namespaces, the script searches for the word. Without them, it gets the process id.
     String canary = "canary-" + hostFile.getFileName();
     List<String> outside = List.of(start.shell().toString(), "-c", "read -r line", canary);
     Process process = resources.starter().start(outside, Map.of(), Path.of("/"));
@@ -299,7 +302,7 @@ final class SelfTest {
       resources
           .exposedFiles()
           .orElseThrow()
-          .giveToSandboxUser(hostFile); // Only the sandbox must protect the file.
+          .giveToSandboxUser(hostFile); // So that only the sandbox protects it, not its mode.
       String target = start.level().hasNamespaces() ? canary : Long.toString(process.pid());
       String probeInput =
           hostFile + "\n" + listener.getLocalPort() + "\n" + target + "\n" + firstProcess + "\n";
@@ -314,6 +317,8 @@ final class SelfTest {
               Optional.empty());
       Outcome outcome = finish(starter.apply(request), probeInput);
       SelfTestOutput testOutput = SelfTestOutput.parse(outcome.output());
+      // The script also tests every property that has a self-test key. The exception is a scratch
+      // limit that is enforced by polling, which `testPolledScratchLimit` tests instead.
       for (IsolationProperty isolationProperty : IsolationProperty.values()) {
         if (isolationProperty == IsolationProperty.ENVIRONMENT) {
           found.add(testOutput.environment(outcome.end()));
@@ -379,6 +384,8 @@ final class SelfTest {
     int spare = start.level().hasNamespaces() ? 0 : CgroupFactory.SANDBOX_PROCESSES;
     long forked = outcome.output().lines().filter("forked"::equals).count();
     String tried = "start " + FORKS + " processes where " + MAX_PROCESSES + " are allowed";
+    // The limit holds if polling killed the program, or if the kernel refused further forks before
+    // the count passed the limit. No forks at all would mean that the test didn't run.
     return outcome.end() instanceof SandboxEnd.OutOfProcesses
             || (forked > 0 && forked < MAX_PROCESSES + spare)
         ? Property.held(IsolationProperty.PROCESS_LIMIT.title(), tried)

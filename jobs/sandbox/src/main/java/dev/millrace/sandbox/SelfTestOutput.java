@@ -9,6 +9,15 @@ import java.util.TreeSet;
 /// Interprets the output of the self-test script `look.sh`, which runs inside a sandbox and tries
 /// to break out of it. This class does no I/O. An isolation property holds if there was at least
 /// one attempt to break it and all attempts failed, so a run without attempts proves nothing.
+///
+/// The script prints these lines, where `KEY` is an [IsolationProperty#selfTestKey]:
+///
+/// ```
+/// held KEY DESCRIPTION     an attempt that the sandbox stopped
+/// broke KEY DESCRIPTION    an attempt that succeeded
+/// variable NAME=VALUE      an environment variable that the script could read
+/// end                      the script ran to its end
+/// ```
 record SelfTestOutput(List<String> lines) {
   private static final String VARIABLE = "variable ";
   private static final String END = "end";

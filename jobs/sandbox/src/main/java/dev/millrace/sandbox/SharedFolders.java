@@ -60,6 +60,8 @@ public final class SharedFolders {
         return Optional.of("does not exist");
       }
       Path real = folder.toRealPath();
+      // Refuse `/` and `/etc`, which contain `/etc/passwd`, and any folder that contains or is
+      // inside one of `NEVER_WITHIN`, before or after following links.
       if (ACCOUNTS.startsWith(real)
           || NEVER_WITHIN.stream()
               .anyMatch(protectedPath ->

@@ -27,6 +27,9 @@ import java.util.stream.Stream;
 /// files on their descriptors, and execute the command. An existing limit that is tighter stays in
 /// force. If the node dies first, the line never arrives and the shell exits.
 final class StartScript {
+  /// Turns off core dumps and joins the cgroups. The first argument is the number of cgroups, and
+  /// their process files follow. Writing 0 to such a file moves the writer into that cgroup. In all
+  /// these scripts, status 97 means that the setup failed before the program was executed.
   private static final String JOIN =
       """
       ulimit -c 0 2> /dev/null
@@ -39,6 +42,7 @@ final class StartScript {
       done
       """;
 
+  /// Waits for the line [#GO], and then runs the orders file, which is the remaining argument.
   private static final String WAIT =
       """
       read -r line || exit 97
@@ -48,7 +52,8 @@ final class StartScript {
   /// A script that waits until the seccomp filter applies to the sandbox's first process.
   /// bubblewrap starts the program first, and only then closes its setup files and applies the
   /// filter to itself. Until then, a program could take control of that unfiltered process. If a
-  /// test omits the filter or the namespace, there is nothing to wait for.
+  /// test omits the filter or the namespace, there is nothing to wait for: the shell itself is then
+  /// unfiltered, or its parent isn't process 1. `Seccomp: 2` means that a process has a filter.
   private static final String GATE =
       """
       filtered() {
@@ -105,7 +110,9 @@ final class StartScript {
     return words;
   }
 
-  /// Returns the orders that make a waiting shell execute `command`.
+  /// Returns the orders that make a waiting shell execute `command`, which is bubblewrap. They have
+  /// three lines: an `exec` that only opens the files on their descriptors, the `ulimit` commands,
+  /// and the `exec` of the command.
   ///
   /// @param inputs up to four files, which the command receives as descriptors 3 and up
   static String orders(
@@ -164,10 +171,13 @@ final class StartScript {
   }
 
   /// Returns the line that tells `init.sh`, the first process of a reusable sandbox, to run one
-  /// program.
+  /// program. It calls the functions `begin`, `run` and `finish`, which `init.sh` defines.
   static String reusableRunCommand(SandboxRequest request, Optional<CommandWrapper> wrapper) {
     String prologue = export(BwrapOptions.environment(request));
     List<String> command = request.command();
+    // In a container image, the default prologue exports the program's variables under neutral
+    // names (see `ImageStart`). That is needed only if a supervisor, a host tool, runs the program.
+    // Without one, the program is executed directly, so its variables get their real names.
     if (request.image().filter(image -> image.supervisor().isEmpty()).isPresent()) {
       prologue = ImageStart.RESET_ENVIRONMENT_SCRIPT + "; " + export(request.environment());
     } else if (request.image().isPresent()) {

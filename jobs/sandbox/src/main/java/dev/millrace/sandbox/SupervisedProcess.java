@@ -42,7 +42,9 @@ final class SupervisedProcess implements RunningProgram {
   /// call before it dies.
   private static final int MAX_KILL_CHECKS = 2_000;
 
+  /// The first pause when polling for processes to die or appear. It doubles up to the next value.
   private static final long MIN_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /// The resources that make up an attempt.
@@ -79,15 +81,19 @@ final class SupervisedProcess implements RunningProgram {
   @GuardedBy("this")
   private boolean paused;
 
+  /// The clock's reading when the program last started or resumed, or its time limit was restarted.
   @GuardedBy("this")
   private long resumedNanos;
 
+  /// The running time that had counted against the time limit when the program was last paused.
   @GuardedBy("this")
   private long usedNanos;
 
   @GuardedBy("this")
   private long limitMillis;
 
+  /// This and the next two fields keep the cgroup's final figures, because it is removed when the
+  /// program ends. They are valid only once `hasEnded` is set.
   @GuardedBy("this")
   private long cpuNanos;
 
@@ -261,6 +267,7 @@ final class SupervisedProcess implements RunningProgram {
     terminate(Cause.KILLED);
   }
 
+  /// Sends SIGTERM, and kills the program if it is still there after the grace period.
   private synchronized void terminate(Cause why) {
     if (hasEnded || cause != Cause.NONE) {
       return;
@@ -285,6 +292,7 @@ final class SupervisedProcess implements RunningProgram {
     }
   }
 
+  /// Kills the program at once, without a grace period.
   private synchronized void end(Cause why) {
     if (hasEnded) {
       return;

@@ -32,6 +32,8 @@ final class Termination {
     this.members = members;
     // While all are stopped, none can start a child that would miss the signal.
     stopAll(members);
+    // The processes that keep the sandbox alive stay suspended: process 1 of its namespace, and the
+    // outermost process if it has no SIGTERM handler. All others get SIGTERM and are then resumed.
     for (ProcessStat member : members.get().reversed()) {
       if (member.isFirstInNamespace() || (member.id() == outermost && !handlesTerm(member))) {
         keptSuspended.add(member.id());

@@ -31,12 +31,18 @@ public record Answers(List<String> typed) {
     DATES("day-first|month-first|year-first|text", "day-first, month-first, year-first or text"),
     HEADER("none|[1-9]\\d{0,2}", "the number of its line, or none"),
     FOOTER("\\d{1,2}", "the number of rows to leave out at the end"),
+    /// What to do with a row below the header that has words in otherwise numeric columns.
     UNITS("skip|keep", "skip or keep"),
+    /// What to do with rows that have too few cells.
     SHORT_ROWS("fill|skip", "fill or skip"),
+    /// Whether each row begins with a name that has no cell in the header, as in files from R.
     ROW_NAMES("yes|no", "yes or no"),
     SHEET(".+", "the name of a sheet"),
+    /// How to read a column that mixes types which can't be merged safely.
     TYPES("convert|text", "convert or text"),
+    /// How to read Parquet durations that have nanosecond precision.
     DURATIONS("seconds|intervals", "seconds or intervals"),
+    /// What to do with a file that might not belong to the table.
     FILE("skip|keep", "skip or keep");
 
     private final String pattern;

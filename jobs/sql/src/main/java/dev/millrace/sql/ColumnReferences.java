@@ -36,6 +36,9 @@ public final class ColumnReferences {
               ? statement.substring(token.start(), token.end())
               : token.value();
       String name = renamed.get(written);
+      // A name after AS defines an alias. Any other renamed name is a column reference, unless it
+      // is a string literal or a function call. It is ambiguous if it could also mean something
+      // else: another table's column, an earlier alias, or the new name of another column.
       if (tokens.get(i - 1).is("as")) {
         aliases.add(written);
       } else if (name != null

@@ -32,14 +32,23 @@ final class HiddenFilename {
 
   /// The scanner's state for one SELECT, or for other text between brackets.
   private static final class Block {
+    /// The token indexes of the stars that select columns.
     final List<Integer> stars = new ArrayList<>();
+
+    /// The aliases of the tables whose `filename` column must be hidden.
     final List<String> aliases = new ArrayList<>();
+
+    /// The index of the first FROM, or -1 if there is none.
     int fromTokenIndex = -1;
+
     boolean hasSelectOrUpdate;
     boolean hasNaturalJoin;
   }
 
   private final List<Token> tokens;
+
+  /// The texts to insert, by character offset. They are applied from the end of the statement
+  /// backwards, so that the offsets stay valid.
   private final TreeMap<Integer, String> insertions = new TreeMap<>();
 
   private HiddenFilename(List<Token> tokens) {
@@ -102,6 +111,8 @@ final class HiddenFilename {
     }
   }
 
+  /// Whether the `*` at a token index selects columns, rather than being a multiplication or part
+  /// of `count(*)`. In `*columns(…)`, it only unpacks the columns that follow.
   private boolean isStar(int at) {
     return switch (keyword(at - 1)) {
       case "select", "distinct", "all", ",", "." -> !keyword(at + 1).equals("columns");
@@ -134,12 +145,14 @@ final class HiddenFilename {
       throw QueryText.invalid(
           "a NATURAL JOIN would compare filename too", "name its columns with USING");
     }
+    // DuckDB reads a query such as `FROM visits`, without a SELECT, as `SELECT * FROM visits`.
     if (!block.hasSelectOrUpdate) {
       insertions.put(
           tokens.get(block.fromTokenIndex).start(),
           " SELECT * EXCLUDE (" + columns(block.aliases) + ") ");
     }
     for (int star : block.stars) {
+      // A plain `*` covers all the block's tables, and `v.*` only the table `v`.
       List<String> aliases =
           block.aliases.stream()
               .filter(it ->
@@ -160,6 +173,8 @@ final class HiddenFilename {
       return;
     }
     boolean hasParentheses = keyword(star + 2).equals("(");
+    // Find the last token of the existing list: the closing bracket of `EXCLUDE (a, b)`, or the
+    // last part of a single, possibly dotted name, as in `EXCLUDE v.a`.
     int last = star + 2;
     while (hasParentheses
         ? !keyword(last).equals(")")

@@ -20,6 +20,9 @@ final class LocalPaths {
   private final Set<String> defined = new HashSet<>();
 
   LocalPaths(List<Token> query) {
+    // Token `i` is a defined name if it follows a word such as TABLE or WITH, or a comma, and is
+    // itself followed by a column list or by AS and a query. Examples are `CREATE TABLE t (a INT)`
+    // and `WITH t AS (SELECT 1), u AS NOT MATERIALIZED (SELECT 2)`.
     for (int i = 1; i + 2 < query.size(); i++) {
       if (query.get(i - 1).keyword().matches("table|view|exists|with|recursive|,")
           && (query.get(i + 1).is("(")

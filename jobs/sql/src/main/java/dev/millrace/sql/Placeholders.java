@@ -31,6 +31,8 @@ final class Placeholders {
     int position = 0;
     for (int i = 0; i < tokens.size(); i++) {
       Token mark = tokens.get(i);
+      // Whether the next token is attached to this one as its name or number, as in `$name`, `$1`
+      // or `?1`. A bare `?` takes the next position instead.
       boolean hasNameOrNumber =
           i + 1 < tokens.size()
               && tokens.get(i + 1).start() == mark.end()

@@ -67,6 +67,8 @@ public record Query(
         Stream.of(FIXED_CORES, SPREADSHEET)
             .filter(flag -> arguments.contains("--" + flag))
             .toList();
+    // The final filter rebuilds the program from the query, to reject a program that has any other
+    // arguments, or has them in another order.
     return ResultFormat.of(format.getFirst())
         .map(resultFormat ->
             new Query(
@@ -130,6 +132,8 @@ public record Query(
             "its output would also match its input '" + Text.printable(name.text()) + "'",
             "choose another output");
       }
+      // A single file is listed as an input. A folder or a pattern is sent as a key prefix, which
+      // is expanded into files when the job is accepted.
       if (keys.single()) {
         inputs.add(ObjectRef.current(name.bucket(), new ObjectKey(keys.name())));
         labels.add(name.text());

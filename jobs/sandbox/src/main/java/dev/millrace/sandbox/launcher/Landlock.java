@@ -35,7 +35,10 @@ final class Landlock implements AutoCloseable {
   private static final long TCP_BIND_AND_CONNECT = 0b11;
   private static final long ABSTRACT_SOCKETS_AND_SIGNALS = 0b11;
 
+  /// The file access rights that this ABI version controls. Each is denied unless a rule allows it.
   private final long handled;
+
+  /// The file descriptor of the ruleset.
   private final int ruleset;
 
   /// The files that are kept open until the ruleset is closed. A rule refers to an inode, and in
@@ -52,8 +55,10 @@ final class Landlock implements AutoCloseable {
     return ALL_OF_ABI_1 | (abi >= 2 ? REFER : 0) | (abi >= 3 ? TRUNCATE : 0);
   }
 
+  /// Creates a ruleset, and returns its descriptor or the negated `errno`.
   private static int create(int abi) {
     try (Arena arena = Arena.ofConfined()) {
+      // `struct landlock_ruleset_attr`: the file rights, network rights and scopes to restrict.
       MemorySegment attributes =
           arena.allocateFrom(
               JAVA_LONG,
@@ -103,6 +108,8 @@ final class Landlock implements AutoCloseable {
       return; // The program can't open it either.
     }
     descriptors.add(Native.check("opening " + path, file));
+    // The kernel rejects a rule with a right that the ruleset doesn't handle, and a rule for a file
+    // with a right that applies only to folders.
     long allowed = access & handled & (Files.isDirectory(Path.of(path)) ? handled : FOR_FILES);
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment rule = arena.allocateFrom(JAVA_LONG, allowed, file);

@@ -49,6 +49,7 @@ public final class LauncherMain {
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
     Native.call("setsid"); // Ctrl-C is meant for the node alone.
+    // Other processes of the same user can't read the memory of a process that isn't dumpable.
     if (!procHidesProcesses()) {
       Native.check("prctl", Native.call("prctl", PR_SET_DUMPABLE, 0));
     }
@@ -115,6 +116,8 @@ public final class LauncherMain {
       do {
         reaped = Native.call("waitpid", ANY_CHILD, word.address(), WALL);
       } while (reaped != program && (reaped > 0 || reaped == -Native.EINTR));
+      // In a wait status, the low seven bits are the fatal signal, or 0 after a normal exit. The
+      // next byte is then the exit code. If `waitpid` failed, the program is reported as killed.
       int status = reaped == program ? word.get(JAVA_INT, 0) : SIGKILL;
       int signal = status & 0x7F;
       return signal == 0 ? (status >> 8) & 0xFF : 128 + signal;
@@ -124,6 +127,8 @@ public final class LauncherMain {
   /// Kills all descendants, and returns when the kernel confirms that none is left.
   private static void killAll() {
     int reaped;
+    // `waitpid` returns the id of a dead child, 0 if all children are still alive, or an error once
+    // there are no children.
     while ((reaped = Native.call("waitpid", ANY_CHILD, 0, WALL | WNOHANG)) >= 0) {
       if (reaped == 0) {
         // A child keeps its process ID until it is reaped, so no signal can hit an unrelated

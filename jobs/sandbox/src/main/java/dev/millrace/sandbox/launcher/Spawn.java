@@ -66,6 +66,7 @@ final class Spawn {
   /// Returns the id of the new process.
   int start() throws IOException, InterruptedException {
     try {
+      // The first pipe is the program's standard input. The other two are its outputs.
       for (String pipe : launch.streams()) {
         streams.add(
             Native.check(
@@ -107,6 +108,7 @@ final class Spawn {
       dropPrivileges(arena);
       if (landlock != null) {
         landlock.restrictThread();
+        // `struct sock_fprog`: the number of eight-byte instructions, and their address.
         MemorySegment program =
             arena.allocateFrom(JAVA_LONG, filter.byteSize() / Long.BYTES, filter.address());
         Native.check(
@@ -160,7 +162,8 @@ final class Spawn {
     }
   }
 
-  /// Calls a function that returns its error number.
+  /// Calls a function that returns 0 or a positive error number, as the `posix_spawn` family does.
+  /// The result is made negative, because that is how [Native#check] recognizes an error.
   private static void posix(String function, long... arguments) throws IOException {
     Native.check(function, -Math.abs(Native.call(function, arguments)));
   }
