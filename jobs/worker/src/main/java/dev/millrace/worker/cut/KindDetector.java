@@ -55,7 +55,7 @@ final class KindDetector {
   private static final int BYTES_PER_CONTROL_CHARACTER = 25;
 
   private static final String SEPARATORS = ",;\t|";
-  private static final int ROWS = 50;
+  private static final int SAMPLE_ROWS = 50;
 
   private KindDetector() {}
 
@@ -132,20 +132,20 @@ final class KindDetector {
   /// same number of one separator.
   private static boolean isTable(byte[] head) {
     CsvScanner scanner = CsvScanner.atRowStart();
-    int[][] counts = new int[SEPARATORS.length()][ROWS];
+    int[][] counts = new int[SEPARATORS.length()][SAMPLE_ROWS];
     int rows = 0;
-    boolean breaks = false;
+    boolean lineBreakInCell = false;
     for (byte next : head) {
       if (scanner.step(next)) {
         rows++;
       } else if (next == '\n') {
-        breaks = true;
-      } else if (rows < ROWS && !scanner.quoted() && SEPARATORS.indexOf(next) >= 0) {
+        lineBreakInCell = true;
+      } else if (rows < SAMPLE_ROWS && !scanner.quoted() && SEPARATORS.indexOf(next) >= 0) {
         counts[SEPARATORS.indexOf(next)][rows]++;
       }
     }
-    int seen = Math.min(rows, ROWS);
-    return (breaks && !scanner.malformed())
+    int seen = Math.min(rows, SAMPLE_ROWS);
+    return (lineBreakInCell && !scanner.malformed())
         || (seen > 0 && Arrays.stream(counts).anyMatch(ofRows -> mostlyEqual(ofRows, seen)));
   }
 

@@ -19,8 +19,8 @@ import java.util.List;
 /// is a signal that the command left background processes. Hidden files and empty folders are
 /// omitted, because the folder is also the command's `HOME`. Not thread-safe.
 final class DiscardedFiles {
-  private static final String WORD = CommandWrapper.MARK;
-  private static final byte[] MARK = ("\0" + WORD).getBytes(UTF_8);
+  private static final String MARK_TEXT = CommandWrapper.MARK;
+  private static final byte[] MARK = ("\0" + MARK_TEXT).getBytes(UTF_8);
   private static final int NAME_BYTES = 512;
 
   private final List<String> names = new ArrayList<>();
@@ -29,7 +29,7 @@ final class DiscardedFiles {
   /// The number of [#MARK] bytes matched so far, which are held back from the output.
   private int matched;
 
-  private boolean settling;
+  private boolean backgroundReported;
 
   /// Returns the wrapper that sends the file names after the command has run.
   ///
@@ -41,7 +41,7 @@ final class DiscardedFiles {
   /// Whether the wrapper script has reported that the command left background processes. Its
   /// `_settle` function then waits for the worker (see `CommandWrapper.AWAIT_BACKGROUND_FUNCTION`).
   boolean hasBackgroundProcesses() {
-    return settling;
+    return backgroundReported;
   }
 
   /// Processes the next bytes of standard error, and returns them without the embedded file names.
@@ -53,7 +53,7 @@ final class DiscardedFiles {
         bulkBytes > 0
             && matched < MARK.length
             && (matched == 0 || bytes[0] != MARK[matched])
-            && !new String(bytes, 0, length, ISO_8859_1).contains(WORD);
+            && !new String(bytes, 0, length, ISO_8859_1).contains(MARK_TEXT);
     ByteBuffer rest = ByteBuffer.allocate(length + MARK.length);
     if (unmarked) {
       rest.put(MARK, 0, matched).put(bytes, 0, bulkBytes);
@@ -93,7 +93,7 @@ final class DiscardedFiles {
       return;
     }
     if (name.size() == 0) {
-      settling = true;
+      backgroundReported = true;
     } else if (names.size() <= RunNotes.MAX_LISTED_FILES) {
       names.add(name.toString(UTF_8));
     }

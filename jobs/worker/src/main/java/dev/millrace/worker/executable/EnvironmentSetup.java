@@ -141,7 +141,7 @@ final class EnvironmentSetup {
   private static final SandboxLimits LIMITS =
       new SandboxLimits(ByteUnits.GIB, 64, 2, 256 * ByteUnits.MIB, TimeUnit.MINUTES.toMillis(30));
 
-  private static final long VARIABLE_BYTES = 64 * ByteUnits.KIB;
+  private static final long MAX_RESULT_BYTES = 64 * ByteUnits.KIB;
 
   /// Variables that aren't saved from the activation, because each run sets them separately.
   private static final Pattern NOT_KEPT =
@@ -342,7 +342,7 @@ final class EnvironmentSetup {
       ProgramRun.Feed feed,
       TaskContext context) {
     var printed = new ByteArrayOutputStream();
-    run(name, words, folder, feed, out -> ProgramRun.copy(out, printed), VARIABLE_BYTES, context);
+    run(name, words, folder, feed, out -> ProgramRun.copy(out, printed), MAX_RESULT_BYTES, context);
     return printed.toString(UTF_8);
   }
 

@@ -124,8 +124,8 @@ final class ExecutableCall implements Call {
     // Output with a kept header normally depends on the piece's position in the job, so it can't be
     // reused. `--rows` is the exception: each piece's output keeps its own header, and only the
     // second stage removes it.
-    boolean joined = keepsHeader() && (hasHeaderPrefix() || !program.settings().rows());
-    return !program.files() && !joined && !state.equals(NOT_REUSABLE_STATE)
+    boolean dependsOnPosition = keepsHeader() && (hasHeaderPrefix() || !program.settings().rows());
+    return !program.files() && !dependsOnPosition && !state.equals(NOT_REUSABLE_STATE)
         ? Optional.of(state)
         : Optional.empty();
   }
@@ -154,12 +154,12 @@ final class ExecutableCall implements Call {
     }
     boolean reusable = true;
     for (List<InputSlice> slices : runs) {
-      boolean recognised =
+      boolean headerDetected =
           slices.getFirst().formatHeaderPrefix().isPresent()
               && !hasHeaderPrefix()
               && program.cut().headerLines() == 0;
       reusable =
-          recognised
+          headerDetected
               ? runVcfOrSam(input, slices.getFirst(), output, context)
               : run(input, slices, output, context);
       listener.ended(slices.getFirst().segment().label());

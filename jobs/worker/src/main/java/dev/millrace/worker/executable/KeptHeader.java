@@ -40,7 +40,7 @@ final class KeptHeader extends BlockOutput {
   private final int lines;
   private final ByteArrayOutputStream header = new ByteArrayOutputStream();
   private HeaderScanner scanner = new HeaderScanner(0, false);
-  private int last = '\n';
+  private int lastByte = '\n';
   private Bytes state = Bytes.EMPTY;
   private boolean followsEarlierOutput;
 
@@ -91,11 +91,11 @@ final class KeptHeader extends BlockOutput {
       format = Optional.empty();
     }
     output.write(bytes, at, end - at);
-    last = length > 0 ? bytes[end - 1] : last;
+    lastByte = length > 0 ? bytes[end - 1] : lastByte;
   }
 
   void endRun() throws IOException {
-    if (last != '\n') {
+    if (lastByte != '\n') {
       write('\n');
     }
     if (!scanner.ended() && header.size() > 0) {
