@@ -57,6 +57,8 @@ final class CsvBoundaries {
                 ByteUnits.format(MAX_ROW_BYTES)));
   }
 
+  /// Returns the first row boundary at or after `position`. The *candidate line* is the first line
+  /// that begins there or later. It begins a row unless the line feed before it is inside quotes.
   private static Boundary nextBoundary(InputBytes input, long position) {
     if (position == 0 || input.endsAt(position)) {
       return new Boundary(position, true);
@@ -67,6 +69,7 @@ final class CsvBoundaries {
     }
     for (long window = FIRST_WINDOW_BYTES; window < line; window *= GROWTH) {
       long from = line - window;
+      // A scan can't start at a quote or a space, because their meaning depends on earlier bytes.
       while (input.at(from) == '"' || input.at(from) == ' ') {
         from++;
       }
@@ -86,6 +89,7 @@ final class CsvBoundaries {
         return rowFrom(input, line, inside.plausible() ? inside : outside, false);
       }
     }
+    // The window would reach the start of the input, where the state is known.
     CsvScanner fromStart = CsvScanner.atRowStart();
     input.scan(0, line, fromStart::scan);
     return rowFrom(input, line, fromStart, true);
@@ -108,6 +112,8 @@ final class CsvBoundaries {
         return new Boundary(at + 1, certain);
       }
     }
-    return new Boundary(line, false); // Probably a stray quote.
+    // The row doesn't end within the limit, so the open quote is probably a stray one. Cut at the
+    // line after all, and leave it to `RowCheck` to verify the boundary.
+    return new Boundary(line, false);
   }
 }

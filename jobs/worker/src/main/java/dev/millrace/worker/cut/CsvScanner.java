@@ -25,6 +25,8 @@ final class CsvScanner {
 
   private State state;
   private boolean malformed;
+
+  /// Whether any byte other than a quote has been read outside a quoted cell.
   private boolean wasOutside;
 
   /// How many bytes of a byte order mark have been read, or its full length once a mark is no
@@ -61,6 +63,8 @@ final class CsvScanner {
     return wasOutside && !malformed;
   }
 
+  /// Consumes a block of bytes. This is faster than calling [#step] for each, because it jumps from
+  /// quote to quote, but it doesn't report where rows end.
   void scan(byte[] bytes, int length) {
     int at = 0;
     while (at < length && markBytes < BYTE_ORDER_MARK.length) {
@@ -68,7 +72,10 @@ final class CsvScanner {
     }
     while (at < length) {
       int quote = ByteSearch.indexOf(bytes, at, length, '"');
-      if (quote > at) { // Between two quotes, only the first byte and the last visible one count.
+      // Only two of the bytes before the next quote matter. The first one shows whether a closing
+      // quote is followed by a separator, as it must be. The last one that isn't a space shows
+      // whether the next quote is at the start of a cell.
+      if (quote > at) {
         int last = quote - 1;
         while (last > at && bytes[last] == ' ') {
           last--;

@@ -19,6 +19,9 @@ import java.util.regex.Pattern;
 final class FastqBoundaries implements RecordBoundaries {
   private static final int LINES = 4;
   private static final int NAME_BYTES = 256;
+
+  /// Matches what follows a read's name: the pair suffix `/1` or `/2`, if there is one, and
+  /// everything from the first whitespace on.
   private static final Pattern AFTER_NAME = Pattern.compile("(/[12])?\\s.*", Pattern.DOTALL);
 
   @Override
@@ -26,6 +29,9 @@ final class FastqBoundaries implements RecordBoundaries {
     return isRead(input, line) && !isSecondOfPair(input, line);
   }
 
+  /// Whether a four-line read begins at position `name`. The variables `name`, `sequence`, `plus`,
+  /// `qualities` and `end` are the start positions of five consecutive lines, so the difference
+  /// between two neighbours is the length of a line.
   private static boolean isRead(InputBytes input, long name) {
     if (input.at(name) != '@') {
       return false;

@@ -18,6 +18,8 @@ public final class HeaderLinePrefix {
   public static final int MAX_BYTES = (int) (16 * ByteUnits.MIB);
 
   public static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
+
+  /// Matches the two kinds of VCF header line: `##key=value`, and the `#CHROM` line of columns.
   public static final HeaderLinePrefix VCF = new HeaderLinePrefix("#", "#[^=\t]*+=|CHROM\t");
 
   /// Requires a SAM record type after the `@`, because FASTQ read names also begin with `@`, and
@@ -31,6 +33,8 @@ public final class HeaderLinePrefix {
   private final byte[] prefixBytes;
   private final Pattern pattern;
 
+  /// @param rest a regular expression for the text that must follow the prefix. Only [#matches]
+  ///   applies it, and the other methods look at the prefix alone
   private HeaderLinePrefix(String prefix, String rest) {
     this.prefix = prefix;
     this.prefixBytes = prefix.getBytes(UTF_8);

@@ -17,7 +17,11 @@ public final class InputBytes {
   private final PieceInput input;
   private final Segment segment;
   private final byte[] buffer;
+
+  /// The position in the input of the buffer's first byte.
   private long start;
+
+  /// The number of valid bytes in the buffer.
   private int filled;
 
   /// @param segment any part of the input
@@ -114,6 +118,8 @@ public final class InputBytes {
     return position >= start && position < start + filled;
   }
 
+  /// Makes sure that the buffer holds the byte at `position`. Returns false if the input ends
+  /// before that byte.
   private boolean load(long position) {
     if (isBuffered(position)) {
       return true;

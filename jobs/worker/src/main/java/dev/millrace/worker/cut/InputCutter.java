@@ -33,8 +33,12 @@ public final class InputCutter {
   private static final RecordBoundaries SDF = RecordBoundaries.afterLine("$$$$");
 
   private final Cut cut;
+
+  /// The value of `--header-prefix`, if it was given.
   private final Optional<HeaderLinePrefix> linePrefix;
 
+  /// The boundaries of user-defined records, which have a fixed number of lines or begin with a
+  /// given text. Used only if the unit is `RECORDS`.
   private final RecordBoundaries records;
 
   /// @throws MillraceException INVALID_ARGUMENT for options that don't go together
@@ -93,6 +97,7 @@ public final class InputCutter {
     if (rules > 1) {
       throw invalid("records", "only one of their start, their end and their lines may be given");
     }
+    // The unit `RECORDS` needs a rule, and the other units allow none.
     if ((rules == 1) != (cut.unit() == Cut.Unit.RECORDS)
         || (cut.recordEnd() + cut.recordStart()).indexOf('\n') >= 0) {
       throw cut.recordLines() > 0
@@ -127,6 +132,8 @@ public final class InputCutter {
   public InputSlice slice(PieceInput input, Segment segment, TaskContext context) {
     InputBytes bytes = new InputBytes(input, segment, context.buffer());
     if (cut.unit() == Cut.Unit.BYTES || cut.unit() == Cut.Unit.WHOLE) {
+      // The segment is passed on unchanged. A whole file gets its own execution of the command,
+      // even if it is empty.
       boolean needsOwnRun = cut.unit() == Cut.Unit.WHOLE;
       return new InputSlice(
           segment,
@@ -138,6 +145,7 @@ public final class InputCutter {
           Optional.empty());
     }
     if (!(split() instanceof Split.Bytes)) {
+      // The segment already consists of whole lines or records, so the kind isn't needed.
       return ofText(segment, bytes, Optional.empty(), Optional.empty());
     }
     InputKind kind = kind(segment, bytes);
@@ -145,6 +153,7 @@ public final class InputCutter {
     if (segment.offset() == 0) {
       kindToReport(segment, slice, bytes)
           .ifPresent(found -> context.addToCounter(found.counterName(), 1));
+      // Warn if a table is split although it writes quotes as `\"`, which standard CSV doesn't.
       if (kind == InputKind.CSV
           && !bytes.endsAt(slice.segment().lengthBytes())
           && KindDetector.escapesQuotes(bytes)) {
@@ -166,7 +175,11 @@ public final class InputCutter {
     return kind == InputKind.SAM || !kind.isText() ? HeaderLinePrefix.SAM : given;
   }
 
+  /// Returns the kind by which an input is cut. For text, a format that the user chose with
+  /// `--split` overrides the detected one.
   private InputKind kind(Segment segment, InputBytes bytes) {
+    // Telling CSV rows from plain lines takes time. It matters only if header rows must be counted,
+    // or if the input is longer than this segment and must therefore be cut.
     boolean rowsMatter = cut.headerLines() > 0 || !bytes.endsAt(segment.lengthBytes());
     InputKind found = KindDetector.of(bytes, rowsMatter);
     if (!found.isText()) {
@@ -231,6 +244,8 @@ public final class InputCutter {
         segment, header, kind, true, hasHeader, hasRecords || onlyHeader, rowCheck);
   }
 
+  /// Returns the length of an input's header, as defined by `--header-prefix` or `--header`. If
+  /// neither was given and the split is automatic, a VCF or SAM header is recognised.
   private int headerBytes(Segment segment, InputBytes bytes, Optional<InputKind> kind) {
     if (linePrefix.isPresent()) {
       return linePrefix.get().headerLength(bytes);
@@ -244,6 +259,8 @@ public final class InputCutter {
     int counted =
         new HeaderScanner(cut.headerLines(), kind.equals(Optional.of(InputKind.CSV)))
             .headerLength(bytes);
+    // The counted lines are sent before each later segment, so in VCF or SAM they must be exactly
+    // the real header.
     if (segment.offset() > 0 && format.isPresent() && format.get().headerLength(bytes) != counted) {
       throw new MillraceException(
           ErrorCode.BAD_INPUT,
@@ -254,6 +271,8 @@ public final class InputCutter {
     return counted;
   }
 
+  /// Builds the slice for an input that can't be cut. The input's first segment grows to cover all
+  /// of it, and its other segments become empty.
   private InputSlice uncut(Segment segment, InputBytes bytes, InputKind kind) {
     long length = segment.offset() > 0 ? 0 : bytes.sizeBytes();
     Segment all = new Segment(segment.input(), segment.label(), segment.offset(), length);

@@ -109,12 +109,16 @@ final class KindDetector {
     for (int i = 0; i < head.length; i++) {
       scanner.step(head[i]);
       if (scanner.malformed()) {
+        // The byte at `i - 1` is the quote that seemed to close the cell.
         return head[i - 2] == '\\' && head[0] != '{' && head[0] != '[';
       }
     }
     return false;
   }
 
+  /// Whether the bytes contain a NUL, or aren't pure ASCII and have many control characters. The
+  /// control characters that are common in text don't count: backspace to carriage return (8 to
+  /// 13), and escape.
   private static boolean isBinary(byte[] head) {
     int controls = 0;
     boolean ascii = true;
@@ -132,6 +136,7 @@ final class KindDetector {
   /// same number of one separator.
   private static boolean isTable(byte[] head) {
     CsvScanner scanner = CsvScanner.atRowStart();
+    // `counts[s][r]` is how often separator `s` occurs outside quotes in row `r`.
     int[][] counts = new int[SEPARATORS.length()][SAMPLE_ROWS];
     int rows = 0;
     boolean lineBreakInCell = false;

@@ -39,11 +39,14 @@ public interface RecordBoundaries {
   default Segment alignToRecords(Segment segment, InputBytes input) {
     long end = segment.offset() + segment.lengthBytes();
     // The search stops at the segment's end, so that only one task reads through a huge record.
+    // If no record begins in the segment, `from` equals `end` and the result is empty.
     long from = Math.min(end, next(input, segment.offset(), end));
     long to = from == end ? end : next(input, end, Long.MAX_VALUE);
     return new Segment(segment.input(), segment.label(), from, to - from);
   }
 
+  /// Returns the first position at or after `position` where a record begins or the input ends. The
+  /// search gives up at the first line that begins at or after `limit`, and returns its position.
   private long next(InputBytes input, long position, long limit) {
     if (position == 0 || input.endsAt(position)) {
       return position;

@@ -32,8 +32,11 @@ public final class RowCheck {
     }
   }
 
+  /// Whether a quoted cell that is open at `position` is properly closed later. The closing quote
+  /// must be followed by a separator, a line break or the end of the input.
   private static boolean isClosedAfter(InputBytes input, long position) {
     long after = input.positionAfter('"', position);
+    // Skip doubled quotes, which stand for a quote inside the cell.
     while (input.at(after) == '"') {
       after = input.positionAfter('"', after + 1);
     }

@@ -43,8 +43,14 @@ final class UnpackedInput implements PieceInput {
   private final Map<Integer, Packed> packed = new LinkedHashMap<>();
   private final List<Segment> segments = new ArrayList<>();
   private final byte[] scratch = new byte[Limits.FRAME_BYTES];
+
+  /// Decompresses one input at a time: the one whose index in the job is `openInputIndex`, which is
+  /// -1 before the first read.
   private Unpacker.Reader reader = (_, _, _) -> 0;
+
   private int openInputIndex = -1;
+
+  /// The position of `reader` in the decompressed bytes.
   private long position;
 
   /// Detects which inputs are compressed.
@@ -82,6 +88,8 @@ final class UnpackedInput implements PieceInput {
     return sizes;
   }
 
+  /// Returns an input's decompressed size. If it isn't known yet, this reads the input to its end,
+  /// where [#next] records the size.
   private long measure(Packed compressed) {
     if (compressed.sizeBytes == UNKNOWN_BYTES) {
       seek(compressed, UNKNOWN_BYTES);

@@ -15,6 +15,8 @@ import java.util.function.Function;
 record LogObject(LogName name, VersionId version, WrappedKey dataKey) {
   /// Writes the log's content. The caller must commit it.
   Stored write(Function<VersionWriteSpec, ContentWriter> writers, byte[] log) {
+    // The log is a single piece, number 0. It may be stored inline in the catalog, its MD5 is
+    // computed, and it is stored even if there are fewer copies than the policy requires.
     ContentWriter writer =
         writers.apply(
             new VersionWriteSpec(

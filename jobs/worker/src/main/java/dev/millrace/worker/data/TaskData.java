@@ -68,6 +68,7 @@ public interface TaskData {
 
   /// The recorded results of one stage, in order.
   default List<TaskResult> results(int stage) {
+    // Start after the highest task ID that the previous stage could have.
     Optional<TaskId> after =
         stage == 0 ? Optional.empty() : Optional.of(new TaskId(stage - 1, TaskId.TASKS - 1));
     List<TaskResult> found = new ArrayList<>();

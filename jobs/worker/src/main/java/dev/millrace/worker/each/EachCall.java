@@ -32,6 +32,8 @@ import java.util.Optional;
 /// result becomes one of the job's output files, named by [EachNames]. All stages for one input run
 /// within its task.
 public final class EachCall implements Call {
+  // Reductions and later stages expect a `TaskResult` for each earlier task. Here those tasks are
+  // only steps within one real task, so their results have no stored output and no node.
   private static final Manifest NOT_STORED = Manifest.EMPTY;
   private static final NodeId PLACEHOLDER_NODE = new NodeId(new Id128(0, 0));
 
@@ -64,6 +66,8 @@ public final class EachCall implements Call {
 
   @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
+    // Each segment is a whole file. The segments come in groups of equal size: an input, followed
+    // by its companion files if the job has any.
     int groupSize = program.settings().companions().groupSize();
     for (int first = 0; first < input.segments().size(); first += groupSize) {
       List<Segment> group = input.segments().subList(first, first + groupSize);
@@ -110,6 +114,11 @@ public final class EachCall implements Call {
         .with(ErrorInfo.INPUT, label);
   }
 
+  /// Does everything that an ordinary job would do for one input: runs the call, and then its
+  /// reduction or further stages, if it has any.
+  ///
+  /// @param name the name of the output file. If the program itself produces files, it is the name
+  ///   of the folder that holds them
   private void run(
       OneInput input,
       List<Map.Entry<String, StoredFile>> group,
@@ -139,7 +148,8 @@ public final class EachCall implements Call {
     }
   }
 
-  /// Runs a further stage, and those after it.
+  /// Runs the tasks of a stage one after another, and then the remaining stages. The last stage
+  /// writes to `output`, and each other stage to a temporary file that the next one reads.
   private void runStage(
       StagePlan plan, int stageNumber, Spool previousOutput, OutputStream output, TaskContext task)
       throws IOException {

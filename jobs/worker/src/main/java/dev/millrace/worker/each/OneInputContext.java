@@ -23,6 +23,11 @@ final class OneInputContext implements TaskContext {
   private final List<Map.Entry<String, StoredFile>> inputGroup;
   private final Map<String, Long> counters = new HashMap<>();
 
+  /// @param delegate the context of the real task, which may process many inputs
+  /// @param folder the input's output folder
+  /// @param task the task number that the program sees. All stages for one input run inside the
+  ///   real task, and each numbers its own tasks from 0
+  /// @param inputGroup the input and its companion files, or empty if it has no companions
   OneInputContext(
       TaskContext delegate,
       String folder,

@@ -32,8 +32,12 @@ public record ContainerRun(
   /// The exit status that `timeout(1)` uses for a command that ran too long.
   private static final int TIMED_OUT = 124;
 
+  /// The exit status that `docker run` uses if it couldn't start the container.
   private static final int NOT_STARTED = 125;
+
+  /// A command that is ended by a signal has this status plus the signal's number, as in a shell.
   private static final int SIGNALLED = 128;
+
   private static final int KILLED = SIGNALLED + 9;
 
   /// Runs the command to its end, and returns its exit status.

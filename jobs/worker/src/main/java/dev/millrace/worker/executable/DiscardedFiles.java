@@ -20,13 +20,17 @@ import java.util.List;
 /// omitted, because the folder is also the command's `HOME`. Not thread-safe.
 final class DiscardedFiles {
   private static final String MARK_TEXT = CommandWrapper.MARK;
+
+  /// The bytes that precede each name: a zero byte and a fixed text.
   private static final byte[] MARK = ("\0" + MARK_TEXT).getBytes(UTF_8);
+
   private static final int NAME_BYTES = 512;
 
   private final List<String> names = new ArrayList<>();
   private final ByteArrayOutputStream name = new ByteArrayOutputStream();
 
-  /// The number of [#MARK] bytes matched so far, which are held back from the output.
+  /// The number of [#MARK] bytes matched so far, which are held back from the output. It stays at
+  /// the mark's full length while the name that follows is read.
   private int matched;
 
   private boolean backgroundReported;
@@ -46,8 +50,9 @@ final class DiscardedFiles {
 
   /// Processes the next bytes of standard error, and returns them without the embedded file names.
   byte[] filter(byte[] bytes, int length) {
-    // Programs can write gigabytes here. A block without a mark is copied in bulk, except for its
-    // last bytes, where a mark may begin.
+    // Programs can write gigabytes here. A block is therefore copied in bulk if it contains no
+    // mark, and doesn't continue a name or a mark from the previous block. Its last bytes are still
+    // examined one by one, because a mark may begin there.
     int bulkBytes = length - MARK.length;
     boolean unmarked =
         bulkBytes > 0
@@ -66,6 +71,7 @@ final class DiscardedFiles {
         continue;
       }
       if (matched > 0 && next != MARK[matched]) {
+        // The bytes that were held back weren't a mark after all, so pass them on.
         rest.put(MARK, 0, matched);
         matched = 0;
       }

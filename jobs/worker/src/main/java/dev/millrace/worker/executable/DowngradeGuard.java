@@ -48,7 +48,9 @@ public final class DowngradeGuard implements Sandbox {
     return flagDowngrade(sandbox.report());
   }
 
-  /// Adds a failed property to a report whose level is lower than the remembered one.
+  /// Compares the result of the sandbox's self-test with the remembered level. If the level has
+  /// dropped, the returned report has an extra failed check that is marked as required. The report
+  /// is then no longer `complete`, so programs are refused. If the level has risen, it is saved.
   public synchronized SandboxReport flagDowngrade(SandboxReport report) {
     if (!report.complete()) {
       return report;

@@ -48,6 +48,7 @@ final class EnvironmentRelocator {
   /// which Linux cuts off at 255 bytes.
   static final int MAX_PATH_BYTES = 200;
 
+  /// Files are searched in windows of this size.
   static final int WINDOW_BYTES = (int) ByteUnits.MIB;
 
   /// The largest text file that is rewritten, both before and after the replacement.
@@ -91,9 +92,17 @@ final class EnvironmentRelocator {
   private final List<String> oldPaths;
 
   private final String newPath;
+
+  /// Matches a prefix in a file under `bin`.
   private final Pattern inScripts;
+
+  /// Matches a prefix in any other file. See [#FOLLOWED_BY_ENVIRONMENT_FOLDER].
   private final Pattern inLibraries;
+
+  /// The file keys (inodes) of the files that have been rewritten.
   private final Set<Object> rewritten = new HashSet<>();
+
+  /// The last file in which a prefix couldn't be replaced, if any.
   private @Nullable Path notRelocated;
 
   EnvironmentRelocator(Path root, List<Path> prefixes, Runnable checkCancelled) {
@@ -170,15 +179,19 @@ final class EnvironmentRelocator {
   private boolean relocate(Path file, long sizeBytes) throws IOException {
     Pattern prefix = file.startsWith(root.resolve("bin")) ? inScripts : inLibraries;
     boolean found = false;
+    // The file position after the last binary string that was handled, where the search resumes.
     long nextString = 0;
     try (FileChannel in = FileChannel.open(file, READ, NOFOLLOW_LINKS)) {
       for (long start = 0; start < sizeBytes; start += WINDOW_BYTES) {
         checkCancelled.run();
+        // This round handles the prefixes that begin in the `WINDOW_BYTES` after `start`. It also
+        // reads a little before them for `BEFORE`, and enough after them for a whole string.
         long from = Math.max(0, start - CONTEXT_BYTES);
         String window = read(in, from, start - from + WINDOW_BYTES + MAX_STRING_BYTES);
         if (oldPaths.stream().noneMatch(window::contains)) {
           continue;
         }
+        // A file without NULs is text, and is rewritten in one go if it is small enough.
         if (!found && sizeBytes <= MAX_TEXT_BYTES && window.indexOf('\0') < 0) {
           String text = read(in, 0, sizeBytes);
           if (text.indexOf('\0') < 0) {
@@ -241,12 +254,15 @@ final class EnvironmentRelocator {
     var replaced = new StringBuilder();
     int copied = start;
     long paddingBytes = 0;
+    // Build the new string, and add up the padding that conda must have left after the old one:
+    // each prefix replaced a placeholder, so a prefix of 20 bytes implies 235 NULs.
     first.region(start, end);
     for (; end + paddingBytes < window.length() && first.find(); copied = first.end()) {
       replaced.append(window, copied, first.start()).append(newPath);
       paddingBytes += Math.max(1, PLACEHOLDER_BYTES - first.group().length());
     }
     replaced.append(window, copied, end);
+    // Overwrite the string only if its terminator and all of that padding are really there.
     if (end + paddingBytes < window.length()
         && window.substring(end, (int) (end + paddingBytes + 1)).chars().allMatch(it -> it == 0)) {
       replaced.repeat('\0', Math.max(0, end - start - replaced.length()));
@@ -267,7 +283,8 @@ final class EnvironmentRelocator {
     return new String(bytes.array(), 0, bytes.position(), ISO_8859_1);
   }
 
-  /// Changes the file in place, so that it keeps its owner and mode.
+  /// Changes the file in place, so that it keeps its owner and mode. The file is then truncated if
+  /// it is longer than `maxSizeBytes`.
   private static void write(Path file, long position, String text, long maxSizeBytes)
       throws IOException {
     Set<PosixFilePermission> mode = new HashSet<>(Files.getPosixFilePermissions(file));

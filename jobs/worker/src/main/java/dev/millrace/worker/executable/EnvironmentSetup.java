@@ -78,8 +78,12 @@ final class EnvironmentSetup {
       """
           .formatted(EXPLAINED_STATUS);
 
-  /// The script that extracts the archive, and prints the paths at which the environment expects to
-  /// be. It runs none of the archive's files.
+  /// The script that extracts the archive, and checks that its conda packages suit this machine's
+  /// architecture. It runs none of the archive's files.
+  ///
+  /// It prints the *prefixes*, the paths at which the environment expects to be, which are listed
+  /// in a file in the archive. Without that list the prefix is `/env`, unless the archive has a
+  /// `conda-unpack` program, which corrects the paths itself during activation.
   private static final String UNPACK =
       """
       tar --extract --no-same-owner --no-same-permissions "$@"
@@ -141,6 +145,7 @@ final class EnvironmentSetup {
   private static final SandboxLimits LIMITS =
       new SandboxLimits(ByteUnits.GIB, 64, 2, 256 * ByteUnits.MIB, TimeUnit.MINUTES.toMillis(30));
 
+  /// The most that [#UNPACK] or [#ACTIVATE] may print as its result.
   private static final long MAX_RESULT_BYTES = 64 * ByteUnits.KIB;
 
   /// Variables that aren't saved from the activation, because each run sets them separately.
@@ -380,7 +385,8 @@ final class EnvironmentSetup {
   }
 
   /// Streams the archive to `tar`. On an error `tar` stops reading, and its exit status is then
-  /// more informative than the broken pipe.
+  /// more informative than the broken pipe. `transferTo` wraps write errors, so the original is
+  /// caught and rethrown here, for [ProgramRun] to recognise and ignore.
   private static void feed(StoredFile archive, OutputStream stdin) throws IOException {
     var broken = new AtomicReference<@Nullable IOException>();
     OutputStream pipe =

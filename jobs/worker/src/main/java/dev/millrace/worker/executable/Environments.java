@@ -70,7 +70,10 @@ public final class Environments {
     /// The image as an earlier process left it on disk, until a task first needs it.
     volatile @Nullable Kept kept;
 
+    /// The number of open [Hold]s, including those that still wait for the unpacking.
     int holders;
+
+    /// The number of calls of `removeUnneeded` since the copy was last used.
     long idlePeriods;
 
     Copy(ObjectRef archive, Key key) {
@@ -162,6 +165,7 @@ public final class Environments {
     }
   }
 
+  /// Finds or creates a cache entry, marks it as the most recently used, and adds a holder.
   private synchronized Copy take(ObjectRef archive, boolean relocated) {
     Key key = new Key(archive.version().orElseThrow(), relocated);
     Copy copy = Objects.requireNonNullElseGet(copies.remove(key), () -> new Copy(archive, key));
@@ -170,6 +174,7 @@ public final class Environments {
     return copy;
   }
 
+  /// Removes a holder. The last holder deletes the files if the copy was evicted in the meantime.
   private void release(Copy copy) {
     synchronized (this) {
       copy.idlePeriods = 0;
@@ -301,6 +306,8 @@ public final class Environments {
     }
     long freeBytes = maxIdleBytes;
     for (Copy copy : idle.reversed()) {
+      // If `ready` is null, this process hasn't used the copy. An image from an earlier process is
+      // then still in `imageCache`, so it doesn't have to be moved there.
       Unpacked ready = copy.unpacked;
       if (ready != null && ready.image().isEmpty()) {
         continue;
@@ -330,6 +337,7 @@ public final class Environments {
     return copy.holders > 0 || ++copy.idlePeriods <= IDLE_PERIODS;
   }
 
+  /// Evicts a copy from the cache. If it is in use, [#release] deletes its files later.
   private void drop(Copy copy) {
     synchronized (this) {
       if (!copies.values().remove(copy) || copy.holders > 0) {

@@ -97,6 +97,8 @@ final class ExecutableCall implements Call {
     return !program.settings().headerPrefix().isEmpty();
   }
 
+  /// Plans the stage that joins the pieces' outputs. It removes or merges their repeated headers,
+  /// and runs the reduce command if there is one.
   private Stage secondStage(List<TaskResult> pieces) {
     if (hasHeaderPrefix()) {
       return new SecondStage(
@@ -152,6 +154,7 @@ final class ExecutableCall implements Call {
           ? runPrefixed(input, runs, output, context)
           : runWithKeptHeader(input, runs, output, context);
     }
+    // Only the last run decides this, because only the piece's last input can be the job's last.
     boolean reusable = true;
     for (List<InputSlice> slices : runs) {
       boolean headerDetected =
@@ -264,6 +267,8 @@ final class ExecutableCall implements Call {
       PieceInput input, List<InputSlice> slices, OutputStream output, TaskContext context) {
     Segment first = slices.getFirst().segment();
     PieceFeed piece = new PieceFeed(input, slices, context.inputCount() - 1, context.buffer());
+    // Standard input is empty if the command opens its input by path (`--as-file`), or runs for a
+    // row of a parameter table (`--rows`).
     ProgramRun.Feed feed =
         program.settings().asFile()
             ? new InputByName(new InputFile(input, first, context.buffer()))

@@ -46,6 +46,9 @@ final class FolderFiles implements ProgramRun.Sink {
   /// The wrapper script. Its arguments are the command's text, the accepted exit statuses, and then
   /// the words that start the command.
   ///
+  /// [CommandWrapper] defines the helpers: `_settle` waits for background processes, and
+  /// `_list_files` reports the files whose names aren't in `_before`.
+  ///
   /// The command is given the output folder's real path, because `/out` in a sandbox is a link,
   /// which the command couldn't replace. `MILLRACE_LOG_PIPE` is used by `PythonSite`. The archive
   /// omits times, owners and other metadata that Millrace doesn't store, to keep it small.
@@ -80,6 +83,8 @@ final class FolderFiles implements ProgramRun.Sink {
   private final String runName;
   private final Consumer<String> beginFile;
   private final OutputStream output;
+
+  /// Why the folder hasn't been received. It becomes empty once the whole archive has been read.
   private Optional<String> readError = Optional.of("it did not begin");
 
   /// @param runName the name of the run in error messages

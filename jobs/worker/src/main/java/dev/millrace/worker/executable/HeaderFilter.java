@@ -21,7 +21,10 @@ final class HeaderFilter extends BlockOutput {
   /// The current line, buffered while it may still be a header line.
   private final ByteArrayOutputStream bufferedLine = new ByteArrayOutputStream();
 
+  /// Whether any line has been passed through. With `onlyLeading`, that ends the header.
   private boolean passedAny;
+
+  /// Whether the last byte examined wasn't a line feed, so that the next one continues its line.
   private boolean withinLine;
 
   /// @param linePrefix recognizes the lines that may be header lines, by their first byte
@@ -41,6 +44,8 @@ final class HeaderFilter extends BlockOutput {
   @Override
   public void write(byte[] bytes, int offset, int length) throws IOException {
     int end = offset + length;
+    // Go through the block line by line. Ordinary lines aren't written one at a time: they build up
+    // from `unwritten` until a possible header line or the end of the block is reached.
     int unwritten = offset;
     for (int at = offset; at < end && !(onlyLeading && passedAny); ) {
       int next = Math.min(end, ByteSearch.indexOf(bytes, at, end, '\n') + 1);

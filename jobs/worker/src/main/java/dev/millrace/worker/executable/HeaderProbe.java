@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 /// a file is split between tasks, this decides whether the later tasks can be given the header too:
 /// `bcftools` needs it, but `wc -l` would count it again. Not thread-safe.
 final class HeaderProbe extends BlockOutput {
+  /// Matches empty output, or one line of zeros such as `grep -c` prints if it finds nothing.
   private static final Pattern NOTHING_COUNTED = Pattern.compile("[0\\h]*+\\n?");
 
   private final HeaderLinePrefix format;
@@ -42,7 +43,8 @@ final class HeaderProbe extends BlockOutput {
       return Optional.empty();
     }
     // Match the format's own header lines by their prefix (`#` or `@`) instead of their full text,
-    // because they may contain a timestamp.
+    // because they may contain a timestamp. Any other line that the probe printed, such as a
+    // comment that the command adds, is matched by its text and removed once.
     Set<String> others =
         text.lines()
             .filter(line -> !format.matches(line))

@@ -107,9 +107,14 @@ final class KeptHeader extends BlockOutput {
     return state;
   }
 
+  /// Handles a run's complete header. The task's first header is written and becomes its state. A
+  /// later one is only compared with the first.
   private void endHeader() throws IOException {
     byte[] bytes = header.toByteArray();
     String text = header.toString(ISO_8859_1);
+    // A header that follows earlier output is removed, here or in the joining stage. In VCF or SAM,
+    // check that it has only header lines. Otherwise `lines` is too large, and records would be
+    // removed with it.
     format = followsEarlierOutput ? HeaderLinePrefix.ofFormat(text) : Optional.empty();
     if (format.isPresent()
         && !text.lines().allMatch(HeaderLinePrefix.of(format.get().prefix())::matches)) {
@@ -133,7 +138,8 @@ final class KeptHeader extends BlockOutput {
             .formatted(lines, linePrefix.option()));
   }
 
-  /// Returns how many bytes to skip at the start of each piece's output.
+  /// Returns how many bytes to skip at the start of each task's output when the outputs are joined.
+  /// The first task that has any output keeps its header, and the later ones skip theirs.
   ///
   /// @throws MillraceException BAD_INPUT if the headers differ
   static List<Integer> skippedBytes(List<TaskResult> pieces) {

@@ -17,7 +17,11 @@ final class LastLine {
   private static final byte[] R_END = "Execution halted".getBytes(UTF_8);
 
   private final byte[] tail = new byte[TAIL_BYTES];
+
+  /// The line that is being read, with `length` valid bytes. When it ends, this array is swapped
+  /// with `lastCompleteLine`.
   private byte[] line = new byte[MAX_LINE_BYTES];
+
   private int length;
   private boolean blank = true;
   private byte[] lastCompleteLine = new byte[MAX_LINE_BYTES];
@@ -25,6 +29,7 @@ final class LastLine {
 
   // Programs can write gigabytes, so no object is allocated per line.
   void add(byte[] bytes, int count) {
+    // Shift `tail` to the left, and append the new bytes at its end.
     int taken = Math.min(count, TAIL_BYTES);
     System.arraycopy(tail, taken, tail, 0, TAIL_BYTES - taken);
     System.arraycopy(bytes, count - taken, tail, TAIL_BYTES - taken, taken);

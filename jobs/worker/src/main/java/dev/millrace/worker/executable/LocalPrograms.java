@@ -59,7 +59,10 @@ public final class LocalPrograms implements Programs {
 
   private final Sandbox sandbox;
   private final ShippedFiles files;
+
+  /// Makes stored files visible inside sandboxes, so that commands can open them by path.
   private final Views views;
+
   private final Environments environments;
   private final WaitingProcesses prestartedProcesses;
   private final Optional<EncryptedScratch> scratch;
@@ -188,6 +191,7 @@ public final class LocalPrograms implements Programs {
     if (settings.asFile() || !settings.with().isEmpty()) {
       throw invalid("--as-file, --with", "only a command opens files by name");
     }
+    // The settings that release 0.4 added are exactly these two options.
     if (settings.needsRelease04()) {
       throw invalid("--environment, --rows", "they work only with a command");
     }

@@ -38,8 +38,14 @@ final class MergedHeader {
       Pattern.compile("^#CHROM.*|(?<=,)(length|Number|Type)=[^,>]*|(?<=\t)(LN|SM):[^\t]*");
 
   private final List<String> lines = new ArrayList<>();
+
+  /// The first line seen for each *subject*. A line's subject is what it declares ([#SUBJECT]), or
+  /// its whole text if that isn't recognized.
   private final Map<String, String> bySubject = new HashMap<>();
+
+  /// Whether the first header was VCF or SAM.
   private boolean knownFormat;
+
   private long sizeBytes;
 
   /// Merges in another header.
@@ -87,6 +93,8 @@ final class MergedHeader {
     return found.group(1) != null ? found.group(1) : found.group(2) + found.group(3);
   }
 
+  /// Fails if two lines declare the same subject in conflicting ways, such as one contig with two
+  /// different lengths. A line that merely omits some of the other's details is no conflict.
   private static void requireSameMeaning(String first, String other) {
     Set<String> ofFirst = meaning(first);
     Set<String> ofOther = meaning(other);

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 /// namespaces (bubblewrap is unavailable). It recognizes such failures from the command's standard
 /// error.
 final class NamespaceHints {
+  /// For each fixed path of the full sandbox, the environment variable to use in its place.
   private static final Map<String, String> VARIABLES =
       Map.of(
           "/program",
@@ -64,6 +65,9 @@ final class NamespaceHints {
   /// @param errorTail the end of the command's standard error
   /// @param prefixes the paths at which the environment was created
   static Optional<String> ofEnvironment(String errorTail, List<Path> prefixes) {
+    // Look for an error about one of the paths. A shell writes `/env/bin/x: not found`, and Python
+    // writes `No such file or directory: '/env/x'`. If there is no such error, a missing
+    // interpreter or library gets more general advice.
     return Stream.concat(prefixes.stream().map(Path::toString), Stream.of(EnvironmentFolder.INSIDE))
         .filter(path ->
             Pattern.compile(

@@ -66,6 +66,8 @@ final class PieceFeed implements ProgramRun.Feed {
       last = buffer[n - 1];
       at += n;
     }
+    // `position` is relative to the segment. If the segment begins inside the header, as a file's
+    // first one does, skip the part that has just been written.
     long position = Math.clamp(slice.headerBytes() - segment.offset(), 0, segment.lengthBytes());
     int n;
     while ((n = input.read(segment, position, buffer, 0, buffer.length)) > 0) {

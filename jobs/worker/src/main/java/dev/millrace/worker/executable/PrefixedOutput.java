@@ -59,6 +59,7 @@ final class PrefixedOutput {
             .array());
   }
 
+  /// Decodes the state from [#finish], to tell where a task's records end and its header begins.
   static SecondStage.Part part(TaskResult piece) {
     ByteBuffer state = ByteBuffer.wrap(piece.state().toArray());
     return new SecondStage.Part(0, state.getLong(), state.getInt());

@@ -79,11 +79,16 @@ final class ProgramRun {
   /// exited and left background processes.
   private volatile @Nullable CompletableFuture<List<String>> background;
 
-  /// Whether the sink is busy with output, rather than waiting for more.
+  /// Whether the sink is busy with output, rather than waiting for more. While it is, a background
+  /// process may only seem idle because it is blocked on a full pipe.
   private volatile boolean delivering;
 
   private volatile boolean exceededOutputLimit;
+
+  /// The periodic check that [#guardedBy] has set, if any.
   private @Nullable Runnable guard;
+
+  /// The target that [#withErrorsTo] has set. If null, standard error goes to the task's log.
   private @Nullable OutputStream errors;
 
   /// @param maxOutputBytes the most that the program may write to standard output
@@ -111,6 +116,7 @@ final class ProgramRun {
   /// @param wroteTooMuch whether the program was killed for exceeding its output limit
   /// @param lastLine the last line of standard error
   /// @param errorTail the last few lines of standard error
+  /// @param scratchOnDisk whether the program's `/tmp` was on disk rather than in memory
   /// @param reached a limit that may have caused the program to fail
   /// @param settling whether the command itself had exited, and the run waited for its background
   ///   processes
@@ -218,6 +224,8 @@ final class ProgramRun {
     }
   }
 
+  /// Waits until all three streams have ended, and throws if the task is cancelled or a carrier
+  /// fails. With a `guard`, it polls. Otherwise it parks, and the carriers wake it.
   private void watch() {
     do {
       context.check();

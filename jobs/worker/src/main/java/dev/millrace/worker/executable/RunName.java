@@ -51,8 +51,7 @@ record RunName(String input, String subject, Map<String, String> details) {
     return new RunName("", subject, Map.of());
   }
 
-  /// Runs the command. [Shell] knows only the input's name, so its error messages are rewritten
-  /// here to begin with the full `subject`.
+  /// Runs the command, and applies [#withFullSubject] to its failure.
   void run(Runnable command) {
     try {
       command.run();
@@ -61,6 +60,9 @@ record RunName(String input, String subject, Map<String, String> details) {
     }
   }
 
+  /// Rewrites an error from [Shell], which knows only the input's name, to begin with the full
+  /// `subject`. For example, `program over 'a.txt': …` becomes `mapper over 'a.txt' from byte 4096:
+  /// …`. Other errors are returned unchanged.
   MillraceException withFullSubject(MillraceException failure) {
     String general = of("program", input).subject();
     // house: only the wording of the message depends on its text

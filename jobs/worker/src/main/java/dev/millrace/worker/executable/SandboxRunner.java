@@ -52,9 +52,11 @@ record SandboxRunner(
                   }
                 });
       } finally {
+        // If a stored file couldn't be read, report that error. Whatever the process reports is
+        // only its consequence.
         started
             .runFiles()
-            .requireNoFailedReads(); // a failed read is the cause of what the process reports
+            .requireNoFailedReads();
       }
     } finally {
       if (!options.unsandboxed()) {

@@ -35,8 +35,8 @@ record SandboxedScript(
           ErrorCode.INVALID_KEY,
           ErrorCode.INVALID_ARGUMENT);
 
-  /// Runs the script over `input`. If it exceeds a limit while `limitFactor` is still 1, the error
-  /// is thrown, so that the task is retried with higher limits.
+  /// Runs the script over `input`. If it exceeds a limit that hasn't been raised yet (`limitFactor`
+  /// is 1), the error is thrown, so that the task is retried with higher limits.
   @Override
   public Result run(String interpreter, InputStream input, TaskContext context) {
     String path = (file.bucket() + "/" + file.key()).replace("'", "'\\''");

@@ -28,6 +28,7 @@ final class SharedPaths {
   ///
   /// It doesn't match a default value, as in `${TMPDIR:-/tmp}` or `get("TMPDIR", "/tmp")`. It also
   /// doesn't match the path of a Python source file, because every pickled function contains one.
+  /// Nor does it match a subfolder of something else, as in `out/tmp` or `"$HOME"/tmp`.
   private static final Pattern FOLDER =
       Pattern.compile(
           "/(?:(?<![\\w/.~})*-]/)|(?<=\\s-[A-Za-z]/)|(?<=\\x8C./))(?<!TMPDIR.{1,8}/)(?<!\\$\\w{1,64}\"/)(?<![})]\"/)(dev/shm|var/tmp|tmp)(?![\\w.-])(?![\\w/.@+-]*\\.py\\b)");

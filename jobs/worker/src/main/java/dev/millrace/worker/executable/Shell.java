@@ -188,6 +188,7 @@ final class Shell {
   private List<String> findSharedPaths(String command) {
     boolean restricted =
         !options.unsandboxed() && sandbox.report().level() == SandboxLevel.RESTRICTED;
+    // At the restricted level, only an administrator's own job can write to a shared folder.
     if (restricted && !options.requiredSandbox().trusted()) {
       return List.of();
     }
@@ -214,8 +215,9 @@ final class Shell {
     return environment;
   }
 
-  /// Builds `PATH`, starting with the job's environment and then the shipped files. The machine's
-  /// shared folders come last, so that they don't override a system tool for all jobs.
+  /// Builds `PATH`, starting with the job's environment and then the shipped files. The software
+  /// folders that this machine shares with every sandbox (`compute.sandbox-folders`) come last, so
+  /// that they don't override a system tool for all jobs.
   private String path() {
     List<String> path = new ArrayList<>();
     settings.environmentArchive().ifPresent(_ -> path.add(EnvironmentFolder.INSIDE + "/bin"));
@@ -236,6 +238,13 @@ final class Shell {
     return path;
   }
 
+  /// Runs a command once: unpacks the job's environment, exposes the stored files, starts the
+  /// sandbox, and throws if the command fails.
+  ///
+  /// A script always wraps the command. If the result is the command's files, it is the script of
+  /// [FolderFiles]. Otherwise the sandbox adds one that reports left-over files ([DiscardedFiles]).
+  ///
+  /// @param what the name of the run in error messages
   private void run(
       String command,
       Map<String, String> environment,
@@ -257,6 +266,7 @@ final class Shell {
       setThreadCounts(environment);
       boolean sendsFiles = sink instanceof FolderFiles;
       if (sendsFiles) {
+        // Standard output goes to the log, so make Python flush it after each line.
         PythonSite.enable(environment);
       }
       String line = guardSharedPaths(command, context);
@@ -278,9 +288,11 @@ final class Shell {
             .note()
             .ifPresent(note -> RunNotes.report(List.of(note), context));
       }
+      // Without namespaces, the sandbox rewrites paths such as `/program`. Record that it does.
       if (!hasNamespaces() && RealPaths.mentionsFixedFolder(request)) {
         context.addToCounter(RunNotes.REAL_PATHS, 1);
       }
+      // Passing the job's id lets the job's runs reuse one sandbox.
       RunningProgram running =
           sandbox.start(
               request,
@@ -405,6 +417,7 @@ final class Shell {
         Optional.empty());
   }
 
+  /// @param rule the settings that say which exit statuses count as success
   private void requireSuccess(
       String what, ProgramRun.Ended ended, TaskLimits limits, ProgramSettings rule) {
     switch (ended.end()) {
@@ -430,6 +443,7 @@ final class Shell {
                 + (ended.settling()
                     ? " (the command had exited, but its background processes kept running)"
                     : "");
+        // A program that can't start a process may wait or retry until its time is up.
         throw ended.reached().equals(Optional.of(ReachedLimit.PROCESSES))
             ? limitError(what, withLastLine(why, ended), "--processes, or --time")
             : limitError(what, why, "--time")

@@ -21,6 +21,8 @@ import java.util.Optional;
 /// header: | name 100 | 24 | size 12 | 12 | checksum 8 | kind 1 | 100 | ustar 00 00 | 80 | prefix 155 |
 /// ```
 ///
+/// The numbers are lengths in bytes, and a number without a name is a field that isn't used here.
+///
 /// An entry of kind `x` describes the entry after it. Its bytes are records of `LENGTH KEY=VALUE`
 /// and a line feed. The records `path` and `size` replace the fields of the header (POSIX.1-2017,
 /// `pax`). Not thread-safe. Failures are an `IOException` that says what is wrong.
@@ -29,6 +31,7 @@ final class TarReader {
   private static final int MAX_ATTRIBUTE_BYTES = (int) (64 * ByteUnits.KIB);
   private static final byte[] MAGIC = "ustar\00000".getBytes(UTF_8);
 
+  // The offsets of the header's fields, and their lengths.
   private static final int NAME = 0;
   private static final int NAME_BYTES = 100;
   private static final int SIZE = 124;
@@ -89,6 +92,7 @@ final class TarReader {
     long size = attributes.size().isPresent() ? attributes.size().get() : number(SIZE, SIZE_BYTES);
     if (kind == Kind.FILE) {
       unreadEntryBytes = size;
+      // The distance to the next multiple of 512. For example, 500 bytes are padded with 12.
       padding = -size & (BLOCK_BYTES - 1);
     } else if (size != 0) {
       throw new IOException("an entry that is not a file has bytes");
@@ -123,6 +127,8 @@ final class TarReader {
     if (n < BLOCK_BYTES) {
       throw new IOException("it has no end");
     }
+    // The checksum is the sum of all header bytes, with its own field counted as spaces. A block of
+    // zeros marks the end of the archive.
     int sum = 0;
     boolean zero = true;
     for (int i = 0; i < BLOCK_BYTES; i++) {
@@ -193,6 +199,8 @@ final class TarReader {
     skip(-size & (BLOCK_BYTES - 1));
     Optional<byte[]> path = Optional.empty();
     Optional<Long> entrySize = Optional.empty();
+    // A record such as `14 path=a.txt\n` begins with its own total length. `key` and `value` are
+    // the offsets at which those two parts begin.
     for (int at = 0; at < records.length; ) {
       int end = at + recordLength(records, at);
       int key = indexOf(records, ' ', at, end) + 1;

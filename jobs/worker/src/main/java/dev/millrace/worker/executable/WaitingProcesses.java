@@ -74,7 +74,8 @@ public final class WaitingProcesses implements AutoCloseable {
     enabled = true;
   }
 
-  /// Takes a matching process from the pool, gives it its inputs, and restarts its time limit.
+  /// Takes a matching process from the pool, gives it its inputs, and restarts its time limit. If
+  /// the limit can't be restarted, the process has already ended, and is discarded.
   Optional<StartedProcess> take(Subprocess process) {
     Shape shape = Shape.of(process);
     for (Waiting one : remove(other -> other.shape().equals(shape))) {

@@ -40,6 +40,8 @@ record GuardedInstruction(
         if (split == null) {
           throw invocation.failure("its split is null");
         }
+        // A filter writes output and has no intermediate result (state). A summary writes nothing,
+        // and returns a state that is later combined with those of the other tasks.
         return switch (call) {
           case Filter filter ->
               new GuardedCall(
@@ -57,6 +59,7 @@ record GuardedInstruction(
         };
       });
     } catch (MillraceException e) {
+      // A plug-in's complaint arrives as BAD_INPUT. At this step it can only be about the options.
       if (e.code() != ErrorCode.BAD_INPUT) {
         throw e;
       }

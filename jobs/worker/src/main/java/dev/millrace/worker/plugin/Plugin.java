@@ -13,6 +13,9 @@ import org.slf4j.LoggerFactory;
 
 /// The state of one loaded plug-in that the guarding wrappers share: its class loader, threads,
 /// timeouts and count of abandoned calls. Thread-safe.
+///
+/// A call is *abandoned* if it was told to stop but didn't end in time. Java can't kill a thread,
+/// so the call keeps running, and no one waits for it. See [PluginInvocation].
 final class Plugin {
   private static final Logger LOG = LoggerFactory.getLogger(Plugin.class);
 

@@ -38,7 +38,8 @@ final class PluginInvocation<T> {
   /// The maximum length of an error message supplied by a plug-in.
   private static final int MESSAGE_CHARS = 2000;
 
-  /// The number of stack frames that must be free before Millrace serves a plug-in's request.
+  /// The number of stack frames that must be free before Millrace serves a plug-in's request, so
+  /// that a deeply recursing plug-in can't make the stack overflow inside Millrace's own code.
   /// `requireStack` tests this by recursing that deep. The frames amount to at least 32 KiB, even
   /// after JIT compilation.
   private static final int FREE_FRAMES = 4096;
@@ -73,8 +74,12 @@ final class PluginInvocation<T> {
   @GuardedBy("lock")
   private boolean abandoned;
 
+  /// How the plug-in's code ended. The initial value remains if even copying its exception fails.
   private volatile End<T> end = new Threw<>(PluginFailure.unknown());
+
+  /// The thread that is running the plug-in's code, or null before and after the call.
   private volatile @Nullable Thread thread;
+
   private volatile Runnable onStop = () -> {};
 
   /// @param instruction the instruction's name, or empty if that isn't known yet
@@ -94,6 +99,8 @@ final class PluginInvocation<T> {
   ///   too
   T runOnTaskThread(Body<T> body, TaskContext task) throws IOException {
     plugin.requireFewAbandonedCalls(instruction);
+    // This thread will be inside the plug-in's code, so another one must watch a stopped call. If
+    // the call doesn't end in time, that thread fails the task.
     onStop =
         () ->
             Thread.ofVirtual()
