@@ -2,7 +2,8 @@ package dev.millrace.analysis.chart;
 
 import java.nio.ByteBuffer;
 
-/// A pointer to a block or page in a chart file, with the time of its first entry.
+/// A pointer into a chart file, with the time of the first entry that it leads to. It points either
+/// to a block of entries, or to a page, which is a list of links to blocks.
 record Link(long firstMicros, long offset, int length) {
   static final int BYTES = 20;
 

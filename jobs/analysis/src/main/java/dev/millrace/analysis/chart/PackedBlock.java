@@ -15,9 +15,13 @@ final class PackedBlock {
   static final int MAX_SAMPLES = 4096;
   private static final int RUN_BYTES = Short.BYTES + 2 * Double.BYTES;
 
+  /// The total size of the fixed fields: the count, width, decimals and base.
   private static final int HEADER_BYTES = 8;
 
+  /// The scale for each number of decimal places.
   private static final double[] SCALES = {1, 10, 100, 1e3, 1e4, 1e5, 1e6};
+
+  /// Limits the magnitude of scaled values, so that any code fits into three bytes.
   private static final int MAX_SCALED = (1 << 23) - 2;
 
   /// Receives decoded samples.
@@ -53,6 +57,8 @@ final class PackedBlock {
           .putDouble(seconds[from])
           .putDouble((seconds[end - 1] - seconds[from]) / Math.max(1, end - from - 1));
     }
+    // Try 0, 1, 2, … decimal places until all values are represented exactly. Each attempt
+    // overwrites the previous one, and so does the fallback to floats.
     int start = out.position();
     for (int decimals = 0;
         decimals < SCALES.length
@@ -78,6 +84,7 @@ final class PackedBlock {
   private static boolean writeScaled(
       double[] values, int count, double scale, int base, int width, ByteBuffer out) {
     int at = out.position();
+    // Each code is written as the top `width` bytes of an int. The next code overwrites the rest.
     int shift = Integer.SIZE - Byte.SIZE * width;
     for (int i = 0; i < count; i++, at += width) {
       double scaled = Math.rint(values[i] * scale);

@@ -29,7 +29,10 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
   /// The maximum number of samples by which a steady clock may deviate from its mean rate.
   private static final double MAX_DRIFT = 2;
 
+  /// Only a step that is shorter than this can be a delivery delay.
   private static final long LONGEST_DELAY_MICROS = 2_000_000;
+
+  /// The number of long steps that are needed to regard them as recurring delays instead of gaps.
   private static final int MIN_DELAYS = 5;
 
   /// One of the first rows of a series.
@@ -85,6 +88,8 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
     }
     long median = steps[steps.length / 2];
     long differing = stamps.stream().filter(SampleClock::hasDifferingRows).count();
+    // If the timestamps are rounded, every row counts as a sample. Otherwise, rows that share a
+    // timestamp are duplicates, and count as one.
     boolean rounded =
         differing * ROUNDED_IF_ONE_IN > stamps.size()
             || (series.size() >= PACKET_ROWS * stamps.size() && median < LONGEST_DELAY_MICROS);
@@ -105,7 +110,8 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
     boolean bursts =
         stepsIncludingDelays.size() - regularSteps.size() >= MIN_DELAYS
             && rate(stepsIncludingDelays) * 2 < rate(regularSteps);
-    // A few closely spaced rows in a slow table must not be mistaken for a waveform with long gaps.
+    // The clock is steady unless there are bursts or drift. A slow table always counts as steady,
+    // so that a few closely spaced rows in it aren't mistaken for a waveform with long gaps.
     if (median >= LONGEST_DELAY_MICROS
         || stepsIncludingDelays.size() < MIN_DELAYS
         || !(bursts || drift(regularSteps) > MAX_DRIFT)) {
@@ -117,7 +123,8 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
                 .mapToLong(Step::micros)
                 .sorted()
                 .toArray()[stepsIncludingDelays.size() - MIN_DELAYS];
-    // If rows arrive in bursts, leave out the incomplete bursts at both ends.
+    // If rows arrive in bursts, count only whole bursts. A step under a sixth of `jitter` is within
+    // a burst. Drop everything up to and including the first long step, and after the last one.
     List<Step> counted =
         all.stream()
             .filter(step -> step.micros() <= jitter)
@@ -138,7 +145,8 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
   }
 
   /// Returns the sampling rate over these steps, rounded to a whole number if the timestamps are
-  /// too coarse to distinguish it from one.
+  /// too coarse to distinguish it from one. For example, 249.9 becomes 250 if the steps' total
+  /// length is uncertain by more than 0.04%. The rate is never changed by 0.2% or more.
   private static double rateSnappedToInteger(List<Step> steps, boolean rounded) {
     double rate = rate(steps);
     var lengths = steps.stream().mapToLong(Step::micros).summaryStatistics();

@@ -56,6 +56,9 @@ public final class TimeFormatDetector {
 
   private final String file;
   private final DateOrder dateOrder = new DateOrder();
+
+  // Each `Occurrences` counts the cells of one form, and remembers the first for use in a question.
+  // A two-field time, such as `3:19`, may be hours and minutes or minutes and seconds.
   private final Occurrences numbers = new Occurrences();
   private final Occurrences spreadsheetDays = new Occurrences();
   private final Occurrences compactDates = new Occurrences();
@@ -65,6 +68,8 @@ public final class TimeFormatDetector {
   private Optional<TimeFormat> unitInCells = Optional.empty();
   private long dates;
   private long timesOfDay;
+
+  /// The number of cells that are valid as minutes and seconds, but not as a time of day.
   private long stopwatchTimes;
 
   /// Information from the rest of the table that helps to interpret its times.
@@ -174,6 +179,7 @@ public final class TimeFormatDetector {
     if (timesOfDay + stopwatchTimes > numbers.count()) {
       return timeOfDayOrStopwatch(Column.normalizeName(hints.unit())).word();
     }
+    // Most times are plain numbers, so what remains is to find their unit and their origin.
     Optional<TimeFormat> unit = unitInCells.or(() -> Units.ofTime(hints.unit()));
     double median = values.stream().sorted().toList().get(values.size() / 2);
     if (unit.isEmpty() && hints.tickSeconds().isPresent()) {
@@ -204,7 +210,10 @@ public final class TimeFormatDetector {
   }
 
   /// Distinguishes a time of day from a stopwatch time in minutes and seconds. A stopwatch starts
-  /// near 0:00, whereas a wall clock rarely does.
+  /// near 0:00, whereas a wall clock rarely does. The user is therefore asked if most times have
+  /// two fields, the first of them starts with `0:` or `00:`, and the header doesn't settle it.
+  ///
+  /// @param unit the header's unit without punctuation, such as `mmss` or `hhmm`
   private TimeFormat timeOfDayOrStopwatch(String unit) {
     boolean mostlyTwo = twoFieldTimes.count() * 2 > timesOfDay + stopwatchTimes;
     if (stopwatchTimes > timesOfDay || (mostlyTwo && unit.matches("m+s+|minsec"))) {
@@ -243,6 +252,7 @@ public final class TimeFormatDetector {
   /// plausible sampling rate of 250 Hz. Asks the user if no unit gives a plausible rate and seconds
   /// are not a safe default.
   private TimeFormat inferUnit(Hints hints, Consumer<String> warnings) {
+    // Sort the times if more than a quarter of the rows go backwards.
     if (IntStream.range(1, values.size()).filter(i -> values.get(i) < values.get(i - 1)).count() * 4
         > values.size()) {
       values.sort(null);
@@ -254,6 +264,8 @@ public final class TimeFormatDetector {
             .sorted()
             .toArray();
     double step = steps.length == 0 ? 1 : steps[steps.length / 2];
+    // A time that rises by 1 in most rows is a sample index, if the table has a waveform or states
+    // a sampling rate.
     if (step == 1
         && steps.length * 2 > values.size()
         && (hints.waves() || hints.perSecond().isPresent())) {
@@ -267,6 +279,9 @@ public final class TimeFormatDetector {
               new FormatQuestion.Choice("spreadsheet-days", "it counts days since 1900"),
               new FormatQuestion.Choice("seconds", "it counts seconds")));
     }
+    // Find the first unit that gives a rate within 20% of the stated one. Without a stated rate, it
+    // must give a waveform's rate, and either the column names or very small steps must suggest a
+    // waveform. Several rows may share one time, hence `rowsPerStep`.
     double rowsPerStep = (double) values.size() / (steps.length + 1);
     Optional<TimeFormat> byRate =
         UNITS.stream()
@@ -277,6 +292,8 @@ public final class TimeFormatDetector {
                   : (hints.waves() || step < 0.021) && rate >= 48 && rate <= 20_000;
             })
             .findFirst();
+    // A large step is plausible as seconds only if it is a whole number of minutes, such as 300,
+    // and not a multiple of 1,000, which suggests milliseconds.
     boolean implausibleAsSeconds = step > 200 && (step % 60 != 0 || step % 1000 == 0);
     if (byRate.isEmpty() && (!hints.plainName() || implausibleAsSeconds)) {
       throw formatQuestion(

@@ -75,7 +75,8 @@ public final class TimeParser {
         && format.kind() != TimeFormat.Kind.TIME_OF_DAY;
   }
 
-  /// Returns the stamp, or [DateText#NONE] if the text is not a valid time.
+  /// Returns the stamp, or [DateText#NONE] if the text is not a valid time. If times are derived by
+  /// counting rows, the text is ignored and the stamp is always 0.
   public long parse(String written) {
     String text =
         clock.decimalsAfterColon() && pattern.isEmpty()

@@ -82,7 +82,9 @@ public final class TimeReader {
             : NONE;
   }
 
-  /// A writer for the times that were read.
+  /// Returns a writer for the times that were read. It writes dates if the times are tied to a
+  /// calendar, and otherwise elapsed seconds. If the table's dates had no zone, neither do the
+  /// written ones.
   public TimeWriter writer() {
     boolean calendar =
         originMicros != NONE
@@ -107,6 +109,8 @@ public final class TimeReader {
     if (stamp == NONE) {
       return NONE;
     }
+    // `stamp >> 1` is the cell's value in microseconds. For `INTERVALS`, it is added to the
+    // series' previous time, and must be positive and at most an hour.
     long time =
         switch (clock.basis()) {
           case ROWS -> Math.round(state(series).rows++ * 1e6 / clock.perSecond());
@@ -170,12 +174,15 @@ public final class TimeReader {
     if (time >= day || state.last == NONE || format == TimeFormat.TIME_OF_DAY_UNORDERED) {
       return time;
     }
+    // With a stated order, choose the nearest day that keeps the rows in that order, tolerating a
+    // step of `MAX_REPEAT_MICROS` in the wrong direction.
     if (format == TimeFormat.TIME_OF_DAY_NEWEST_FIRST) {
       return time + Math.floorDiv(state.last + MAX_REPEAT_MICROS - time, day) * day;
     }
     if (format == TimeFormat.TIME_OF_DAY_OLDEST_FIRST) {
       return time + Math.ceilDiv(state.last - MAX_REPEAT_MICROS - time, day) * day;
     }
+    // Choose the earliest day on which the time is at most 12 hours before the previous row.
     long next = time + Math.max(0, Math.ceilDiv(state.last - day / 2 - time, day)) * day;
     long step = next - state.last;
     boolean setBack = step >= -HOUR && state.step > 0 && state.step <= MINUTE;
@@ -231,6 +238,9 @@ public final class TimeReader {
   /// Converts a local time to UTC. When daylight saving time ends, an hour of local times occurs
   /// twice, and the order of the rows decides which occurrence is meant. A time that is skipped
   /// when daylight saving time begins is invalid.
+  ///
+  /// For example, if 03:00 is set back to 02:00 and the rows read 02:40, 02:55, 02:10 and 02:25,
+  /// the step back shows that the last two belong to the second occurrence of that hour.
   private static long inZone(LocalDateTime local, ZoneId zone, SeriesState state) {
     ZoneOffsetTransition change = zone.getRules().getTransition(local);
     if (change == null) {
@@ -246,12 +256,19 @@ public final class TimeReader {
     }
     long changed = change.toEpochSecond() * 1_000_000;
     long overlapMicros = late - early;
+    // The file runs backwards in time if its last step went back by more than a repeated row would,
+    // if that step went back and the previous row is later than both candidates, or if the previous
+    // row is later than the whole repeated hour.
     boolean newestFirst =
         state.step < -MAX_REPEAT_MICROS
             || (state.step < 0 && state.last > late)
             || state.last >= changed + overlapMicros;
     boolean passedTransition = newestFirst ? state.last < changed : state.last >= changed;
     long back = newestFirst ? late - state.last : state.last - early;
+    // "Second" is in file order, so it means `early` in a file that runs backwards. `back` is how
+    // far the first occurrence would go against the file's direction. The second is chosen if the
+    // rows have already passed the clock change, if `back` is too large for a repeated row, or if
+    // the same local time appears twice in rows that are otherwise an hour or more apart.
     boolean isSecondOccurrence =
         passedTransition
             || back > MAX_REPEAT_MICROS

@@ -66,6 +66,7 @@ public final class TimeWriter {
     text.setLength(secondsAt);
     int rest = (int) (micros - minuteMicros);
     text.append((char) ('0' + rest / 10_000_000)).append((char) ('0' + rest / 1_000_000 % 10));
+    // Append the fraction of the second, if any, without trailing zeros.
     rest %= 1_000_000;
     for (int digit = 100_000; rest > 0; rest %= digit, digit /= 10) {
       if (digit == SECOND / 10) {

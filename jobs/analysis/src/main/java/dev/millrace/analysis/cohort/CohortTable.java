@@ -43,6 +43,7 @@ public final class CohortTable {
 
   private static final String UNIT = "unit";
 
+  /// One recording, which gives a row for each person in it.
   private record Entry(String name, String folder, String file, RecordingSummary summary) {}
 
   /// The statistics that at least one row has for a vital sign.
@@ -84,6 +85,8 @@ public final class CohortTable {
   }
 
   public byte[] toCsv() {
+    // Each statistic of each vital sign gets a column, such as `HR_mean`. The vital signs that
+    // occur in the most rows come first.
     List<String> columns =
         columnsByVitalSign.entrySet().stream()
             .sorted((one, other) -> other.getValue().rows - one.getValue().rows)

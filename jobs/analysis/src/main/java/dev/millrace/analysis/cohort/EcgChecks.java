@@ -15,9 +15,15 @@ import java.util.Optional;
 /// something abnormal, such as a pause or a fast run of beats, and its weight determines its rank.
 /// A data problem, such as noise, prevents the conclusion that all is normal.
 ///
+/// `V` stands for a ventricular beat, and `S` for a supraventricular one. A `Point` is a value with
+/// its time: for a pause, `value()` is its length and `seconds()` is when it starts. `noSignal`
+/// lists the periods without a usable signal, each with its reason.
+///
 /// `docs/analysis-cohort.md` gives the source of each threshold.
 final class EcgChecks {
+  /// With `HIGH_RATE`, the normal range of the mean heart rate if the report has no limits for it.
   private static final double LOW_RATE = 50;
+
   private static final double HIGH_RATE = 100;
 
   /// A mean heart rate below this, or above `RED_HIGH_RATE`, is a severe finding. All rates are in
@@ -25,7 +31,11 @@ final class EcgChecks {
   private static final double RED_LOW_RATE = 41;
 
   private static final double RED_HIGH_RATE = 130;
+
+  /// With `HIGHEST_RATE`, the range outside which even a ten-second rate is a finding, and a rate
+  /// over a whole minute is a severe one. Only `judgeRates` uses them.
   private static final double LOWEST_RATE = 30;
+
   private static final double HIGHEST_RATE = 180;
   private static final double SEVERE_PAUSE_SECONDS = 6;
   private static final double SUSTAINED_SECONDS = 30;
@@ -109,6 +119,8 @@ final class EcgChecks {
         : 1 + (ReviewAssessor.MAX_WEIGHT - 1) * seconds / (seconds + 60);
   }
 
+  /// Reports the longest pause. If a period without a usable signal begins during the pause, the
+  /// text adds that the cause may be technical.
   private void judgePauses(Events events, EcgSummary ecg) {
     if (events.pauses() <= 0 || events.longestPause().isEmpty()) {
       return;
@@ -164,6 +176,8 @@ final class EcgChecks {
         Optional.of(rate));
   }
 
+  /// Reports the longest run of ventricular beats, and the longest run of fast beats unless that is
+  /// the same run.
   private void judgeRuns(Events events, boolean lacksNormalBeats) {
     Optional<EcgSummary.Run> ventricular = events.longestVentricularRun();
     ventricular.ifPresent(run ->
@@ -250,8 +264,12 @@ final class EcgChecks {
     }
   }
 
+  /// Reports an irregular rhythm, periods without beats, and problems with the signal's quality.
+  /// The ECG is marked as checked only if enough of it is usable.
   private void assess(EcgSummary ecg, EcgSummary.Quality quality) {
     judgeIrregularity(ecg, quality);
+    // An oscillation may be ventricular fibrillation. If the report has no longest one, use the
+    // first that `noSignal` lists.
     ecg.longestOscillation()
         .map(one -> new Stretch(one.from().seconds(), one.from().seconds() + one.seconds(), ""))
         .or(() ->

@@ -39,6 +39,8 @@ record LimitChecks(ReviewAssessor assessor, String chart, String name, Report.Si
     }
   }
 
+  /// Reports at most one finding, for the lower limit if `low` is true and otherwise for the upper
+  /// one. Its text describes either the worst episode, or all values beyond the limit together.
   private void assess(boolean low) {
     long valuesBeyondLimit = low ? vitalSign.below() : vitalSign.above();
     Optional<Report.Episode> worst =
@@ -53,6 +55,9 @@ record LimitChecks(ReviewAssessor assessor, String chart, String name, Report.Si
     Severity severity =
         vitalSign.mildEpisodesAddUpToModerate(low) ? Severity.MODERATE : episodeSeverity;
     Optional<Double> limit = burden.flatMap(low ? Report.Burden::low : Report.Burden::high);
+    // Describe the worst episode if it is more than mild and has a known duration. Also do so if it
+    // crossed a different level than the sign's limit, such as a resting heart rate, because the
+    // totals refer only to the limit. The total time is added if it is over 10% longer.
     if (worst.isPresent()
         && (!limit.equals(worst.map(Report.Episode::limit))
             || (episodeSeverity != Severity.MILD && seconds > 0))) {
@@ -69,6 +74,7 @@ record LimitChecks(ReviewAssessor assessor, String chart, String name, Report.Si
     }
     Optional<Report.Point> extreme =
         (low ? vitalSign.lowest() : vitalSign.highest()).or(() -> worst.map(Report.Episode::worst));
+    // `seconds` is 0 for isolated measurements, which have no duration, so they are counted.
     String extent =
         seconds == 0
             ? " in %s of %s readings".formatted(valuesBeyondLimit, vitalSign.values().count())

@@ -58,8 +58,13 @@ final class ReviewAssessor {
   final Template.Setting setting;
   private final List<Ranked<Finding>> findings = new ArrayList<>();
   private final List<Ranked<String>> obstacles = new ArrayList<>();
+
+  /// The names of the signs that had enough values to be checked.
   private final List<String> checked = new ArrayList<>();
+
+  /// A message for each sign whose series was too short to be checked.
   private final List<String> tooShort = new ArrayList<>();
+
   private List<String> unchecked = List.of();
   private Optional<Sparkline> sparkline = Optional.empty();
   private Optional<String> assumption = Optional.empty();
@@ -207,6 +212,8 @@ final class ReviewAssessor {
         sparkline);
   }
 
+  /// Chooses the miniature chart for the summary: that of the sign with the highest-ranked finding
+  /// that has one, or else that of the first sign that has one.
   private Optional<Sparkline> sparkline(Report report, Optional<Report.Person> person) {
     Map<String, Report.Sign> signs =
         new LinkedHashMap<>(person.map(Report.Person::signs).orElse(Map.of()));
@@ -286,6 +293,9 @@ final class ReviewAssessor {
             .map(worst -> formatter.episode(worst.getKey(), worst.getValue()));
   }
 
+  /// Adds the obstacles that concern the recording as a whole: rejected rows, the report's
+  /// warnings, an outdated analysis, or nothing having been checked. It must run after the checks
+  /// of the signs, because it depends on which of them were checked.
   private void assess(Report report, Optional<Report.Person> person) {
     double rejected = (double) report.rejected() / report.rowsIn();
     if (rejected >= MAX_REJECTED_ROW_SHARE) {
@@ -297,6 +307,7 @@ final class ReviewAssessor {
     }
     boolean scored =
         person.flatMap(Report.Person::news2).flatMap(Report.Scores::highest).isPresent();
+    // Each warning becomes an obstacle, unless it is only informative or another check covers it.
     for (String warning : report.warnings()) {
       boolean alreadyAccountedFor =
           switch (code(report, warning)) {

@@ -52,6 +52,7 @@ public final class Summaries {
   /// Summarizes one person or, if `person` is empty, a recording that has only waveforms.
   private static PersonSummary of(
       Report report, Optional<Report.Person> person, boolean scriptChanged) {
+    // If the report gives no duration for the person, take the period from the charts instead.
     DoubleSummaryStatistics chartTimes = new DoubleSummaryStatistics();
     if (person.flatMap(Report.Person::seconds).isEmpty()) {
       String name = person.map(Report.Person::name).orElse("");
@@ -89,7 +90,7 @@ public final class Summaries {
   }
 
   /// Whether the checks evaluate this entry: it is a vital sign with limits, the ECG, or the NEWS2
-  /// early warning score.
+  /// early warning score. Only the ECG has the statistic `beats`, and only NEWS2 has `highest`.
   public static boolean isEvaluatedByChecks(SignSummary sign) {
     return Stream.of("low_limit", "high_limit", "beats", "highest")
         .anyMatch(sign.figures()::containsKey);

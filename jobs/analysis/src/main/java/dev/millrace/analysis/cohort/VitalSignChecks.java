@@ -248,7 +248,9 @@ final class VitalSignChecks {
   }
 
   /// Reports frequent desaturations. In a recording shorter than an hour, the count is not
-  /// extrapolated to a full hour for comparison with the thresholds.
+  /// extrapolated to a full hour for comparison with the thresholds. Five drops of 4 percentage
+  /// points in an hour are a moderate finding, as are 15 drops of 3 points. Thirty drops of 4
+  /// points are a severe one.
   private void judgeDesaturations(String name, Burden burden) {
     double fractionOfHour = Math.min(1, burden.seconds() / HOUR_SECONDS);
     double threePointDropsPerHour = burden.desaturations3PerHour().orElse(0.0);
@@ -281,6 +283,8 @@ final class VitalSignChecks {
     }
     double seconds = burden.map(Burden::seconds).orElse(0.0);
     double coverage = Summaries.coverage(person, sign);
+    // A continuous sign is expected throughout, so its coverage can't exceed the share of the
+    // person's whole recording for which it has values.
     if (values.count() >= MIN_VALUES
         && seconds > 0
         && seconds <= CONTINUOUS_SECONDS * (double) values.count()) {
@@ -305,6 +309,9 @@ final class VitalSignChecks {
     }
   }
 
+  /// Reports a high NEWS2 total, and each single parameter that scores the maximum of three points
+  /// (`red`). A score that lacks some parameters counts too (`highestAtLeast`), because they could
+  /// only have raised it.
   private void assess(Report.Scores scores) {
     int score = scores.highestAtLeast().or(scores::highest).orElse(0);
     if (score >= URGENT_NEWS2 && news2Applies(scores)) {

@@ -13,6 +13,11 @@ import java.util.function.Consumer;
 /// A beat's interval is the RR interval that ends with it, and the "usual" interval is a running
 /// median of the nearby intervals. Most thresholds are relative to the usual interval: if that is 1
 /// s, shortening by 0.2 gives an interval of 0.8 s.
+///
+/// A beat's `deviation` measures how far its shape is from the usual one, and above 1 it counts as
+/// another shape. Its `atrialLikeness` is the correlation of its P wave (the atrial wave before the
+/// beat) with those of nearby beats. Unknown intervals are NaN, so `!(a > b)` is used where a test
+/// must also pass for an unknown interval.
 final class BeatLabeller {
   private static final int BUFFERED_BEATS = 24_000;
 
@@ -91,6 +96,8 @@ final class BeatLabeller {
   void add(Qrs beat) {
     beats.add(beat);
     if (beats.size() == BUFFERED_BEATS) {
+      // Label all but the last margin. Keep two margins: the labelled one as context for the next
+      // batch, followed by the unlabelled one.
       new Series().labelAndEmit(BUFFERED_BEATS - MARGIN_BEATS);
       beats.subList(0, BUFFERED_BEATS - 2 * MARGIN_BEATS).clear();
       firstPendingBeat = MARGIN_BEATS;
@@ -104,7 +111,10 @@ final class BeatLabeller {
   /// The statistics derived from the buffered beats, which are used to label one batch.
   private final class Series {
     private final double[] intervals = beats.stream().mapToDouble(Qrs::intervalSeconds).toArray();
+
+    /// For each beat, the length of the run of fast beats that it belongs to, or 0.
     private final int[] runLengths = TachycardiaRuns.lengths(intervals);
+
     private final RhythmClassifier classifier = new RhythmClassifier(beats, intervals, runLengths);
 
     private final double[] medianIntervals = computeMedianIntervals();
@@ -176,9 +186,12 @@ final class BeatLabeller {
       return runLengths[i] > 0 || isEarly(i) ? BeatLabel.EARLY : BeatLabel.NORMAL;
     }
 
+    /// Whether a beat with an unusual shape is an early ventricular beat.
     private boolean isEarlyOfOtherShape(int i, Beat.Kind kind) {
       Qrs beat = beats.get(i);
-      // A beat that follows its P wave almost on time is a fusion beat, or is conducted aberrantly.
+      // Two kinds of beat are ruled out. One that follows its P wave almost on time is a fusion
+      // beat, or is conducted aberrantly. And in an irregular rhythm, an unpaced beat needs a large
+      // deviation, which must be larger still if the beat is almost on time.
       if ((beat.atrialLikeness() > SAME_P_WAVE_CORRELATION
               && intervalAt(i) > (1 - MIN_SHORTENING) * medianIntervals[i]
               && runLengths[i] == 0)
@@ -190,6 +203,8 @@ final class BeatLabeller {
               && beat.pacing() == Qrs.Pacing.NONE)) {
         return false;
       }
+      // In a regular rhythm, a very different shape without a P wave is enough, unless the beat is
+      // late or follows a pacing spike.
       if (previousLabel == BeatLabel.NORMAL
           && kind == Beat.Kind.REGULAR
           && beat.deviation() > VENTRICULAR_DEVIATION
@@ -198,6 +213,9 @@ final class BeatLabeller {
           && intervalAt(i) < LATE_INTERVAL_RATIO * medianIntervals[i]) {
         return true;
       }
+      // Otherwise the timing decides: the beat is in a fast run, comes slightly early, or isn't
+      // late and has either an irregular rhythm or a pause after it. Consecutive ventricular beats
+      // lower the median, so for those the median at the last normal beat also counts.
       double expected =
           previousLabel == BeatLabel.EARLY_OTHER_SHAPE
               ? Math.max(medianIntervals[i], lastMedianInterval)
@@ -212,12 +230,14 @@ final class BeatLabeller {
     /// Whether a beat with the usual shape is early. Breathing also shortens the intervals, but
     /// gradually and without a pause afterward.
     private boolean isEarly(int i) {
+      // An interval is clearly shorter than its neighbour if it is at most `share` (0.8 to 0.9) of
+      // it. `sudden` compares it with the previous interval, and `pause` with the next.
       double fall = TIMES_JITTER * classifier.jitter(i);
       double share = 1 - (fall < MAX_SHORTENING ? Math.max(MIN_SHORTENING, fall) : MAX_SHORTENING);
       boolean sudden = !(intervalAt(i) > share * intervalAt(i - 1));
       boolean pause = !(intervalAt(i) > share * intervalAt(i + 1));
+      // A very short interval needs no pause after it.
       if (intervalAt(i) <= (1 - MAX_SHORTENING) * medianIntervals[i]) {
-
         boolean interpolated =
             previousLabel != BeatLabel.NORMAL
                 && intervalAt(i - 1) + intervalAt(i) < INTERPOLATED * medianIntervals[i];
@@ -227,6 +247,8 @@ final class BeatLabeller {
           && intervalAt(i) <= STILL_EARLY_RATIO * medianIntervals[i]) {
         return true;
       }
+      // A smaller shortening needs a pause after it, and must either be sudden or come with a
+      // different P wave.
       return (sudden && pause && intervalAt(i) <= (1 - MIN_SHORTENING) * medianIntervals[i])
           || (hasDifferentPWave(i)
               && intervalAt(i)

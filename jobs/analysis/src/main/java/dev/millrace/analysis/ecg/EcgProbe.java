@@ -45,7 +45,8 @@ public final class EcgProbe {
   }
 
   /// Whether the signal returns to its baseline after a beat, which distinguishes a peak from a
-  /// step.
+  /// step. The rise before the beat and the fall after it must have the same sign, and be within a
+  /// factor of three of each other.
   private static boolean isPeak(double[] samples, double hertz, double seconds) {
     double rise = at(samples, hertz, seconds) - at(samples, hertz, seconds - PEAK_SECONDS);
     double fall = at(samples, hertz, seconds) - at(samples, hertz, seconds + PEAK_SECONDS);

@@ -7,9 +7,14 @@ import java.util.stream.IntStream;
 /// Detects atrial fibrillation in RR intervals, using the method of Petrėnas, Marozas and Sörnmo
 /// (Computers in Biology and Medicine 65, 2015). See `docs/design/analysis.md`.
 ///
-/// The measure is the fraction of pairs that differ among eight intervals, divided by the mean
-/// interval. A median filter first removes isolated early beats. Bigeminy survives that filter, but
-/// is recognized because filtering does not change the sum of its intervals.
+/// In fibrillation, the RR intervals (the times between beats) vary at random. The detector takes
+/// the eight intervals around each beat, and computes the fraction of their pairs that differ by
+/// more than 30 ms. It reports fibrillation if that fraction, divided by the mean interval in
+/// seconds, exceeds `THRESHOLD`.
+///
+/// A median filter first removes isolated early beats. Bigeminy, in which short and long intervals
+/// alternate, survives that filter: the filter only swaps the short and the long ones. That leaves
+/// the window's sum unchanged, so a change below `BIGEMINY_THRESHOLD` rules out fibrillation.
 final class FibrillationDetector {
   private static final int WINDOW = 8;
   private static final int PAIRS = WINDOW * (WINDOW - 1) / 2;

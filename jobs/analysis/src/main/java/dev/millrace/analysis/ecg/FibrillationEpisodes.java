@@ -31,7 +31,9 @@ final class FibrillationEpisodes {
   /// added to the total only if it reaches `MIN_SECONDS`.
   private double pendingUndecidedSeconds;
 
+  /// With `toSeconds`, the extent of the current episode. Both are NaN before the first one.
   private double fromSeconds = Double.NaN;
+
   private double toSeconds = Double.NaN;
 
   FibrillationEpisodes(DoubleFunction<String> timeFormatter) {
@@ -46,6 +48,7 @@ final class FibrillationEpisodes {
       endUndecided();
     }
     if (beat.fibrillating()) {
+      // Start a new episode after a long interruption, or if `toSeconds` is still NaN.
       if (!(beat.seconds() - toSeconds < BREAK_SECONDS)) {
         endEpisode(false);
         fromSeconds = Figures.round(beat.seconds() - beat.intervalSeconds());

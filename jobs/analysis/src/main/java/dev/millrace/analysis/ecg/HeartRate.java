@@ -17,6 +17,7 @@ import java.util.function.DoubleFunction;
 final class HeartRate {
   private static final int MEDIAN_RADIUS_SECONDS = 5;
 
+  /// Receives the rate of each second, and checks it against limits like any other vital sign.
   private final DerivedSign vitalSign;
 
   /// A ring buffer that holds the rate of each of the last 11 seconds.
@@ -30,6 +31,8 @@ final class HeartRate {
   private long secondsSinceGap;
 
   HeartRate(Template template, DoubleFunction<String> timeFormatter) {
+    // Use the limits that the analysis template sets for the heart rate or pulse. If it sets none,
+    // use those of the built-in template for the same setting, such as a ward.
     Column rules =
         template
             .findByNameOrAlias("HR")
@@ -52,6 +55,8 @@ final class HeartRate {
     double interval = beat.rhythm() == Beat.Kind.NOISY ? Double.NaN : beat.intervalSeconds();
     if (interval > 0) {
       double rate = Math.rint(lastInterval > 0 ? 120 / (lastInterval + interval) : 60 / interval);
+      // This rate applies to each whole second within the interval. After a gap, skip ahead to the
+      // start of the interval.
       nextSecond =
           secondsSinceGap > 0
               ? nextSecond

@@ -9,12 +9,17 @@ import java.util.Optional;
 /// Task Force, and those of the Poincaré plot. Two NN intervals count as successive only if they
 /// share a beat.
 final class HeartRateVariability {
-  /// The threshold for pNN50, which is 50 ms plus a margin for rounding errors.
+  /// The threshold for pNN50, the percentage of intervals that differ from the previous one by more
+  /// than 50 ms. It includes a margin for rounding errors.
   private static final double OVER_50_MILLIS = 50.000001;
 
   private final Deviation intervals = new Deviation();
+
+  // The differences and the sums of successive intervals. Their standard deviations, divided by √2,
+  // are the width (SD1) and the length (SD2) of the Poincaré plot.
   private final Deviation differences = new Deviation();
   private final Deviation sums = new Deviation();
+
   private final Spectrum spectrum = new Spectrum();
   private double previousMillis = Double.NaN;
   private double differenceSquares;

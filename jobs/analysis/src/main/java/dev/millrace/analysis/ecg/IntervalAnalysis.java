@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.DoubleFunction;
 
-/// Analyses a list of RR intervals, with the same results as [EcgAnalysis]. Not thread-safe.
+/// Analyses a list of RR intervals (the times between heartbeats), such as a chest strap records.
+/// It writes the same results as [EcgAnalysis]. Not thread-safe.
 public final class IntervalAnalysis {
   private static final double SHORTEST_SECONDS = 0.2;
 
@@ -54,6 +55,8 @@ public final class IntervalAnalysis {
       seriesInterrupted = true;
       return;
     }
+    // An interval needs a beat at both ends. At the start and after a break, report the gap and
+    // add the opening beat, which has no interval of its own.
     if (seriesInterrupted) {
       if (hasFirstBeat || nextStartSeconds > UsableSignalTracker.LONGEST_INTERVAL_SECONDS) {
         results.listener().gap(lastSeconds, nextStartSeconds, "missing");

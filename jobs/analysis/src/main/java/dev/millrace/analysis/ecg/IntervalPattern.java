@@ -39,6 +39,8 @@ final class IntervalPattern {
   IntervalPattern(double[] intervals, boolean[] premature) {
     this.sums = new double[MAX_LAG + 1][intervals.length + 1];
     this.counts = new int[MAX_LAG + 1][intervals.length + 1];
+    // Lags are counted in this compacted series. It omits the excluded intervals, except that a
+    // premature one keeps its position.
     double[] retainedIntervals = new double[intervals.length];
     int size = 0;
     for (int i = 0; i < intervals.length; i++) {

@@ -25,7 +25,10 @@ final class LongestOscillation {
   /// This many consecutive ordinary beats end an episode. A beat in noise counts as half a beat.
   private static final int BEATS_TO_END_EPISODE = 5;
 
+  /// The number of ordinary beats since the episode was last extended. An episode is in progress
+  /// while this is below `BEATS_TO_END_EPISODE`.
   private double ordinaryBeats = BEATS_TO_END_EPISODE;
+
   private double fromSeconds;
   private boolean oscillates;
   private int abnormalBeats;
@@ -63,6 +66,8 @@ final class LongestOscillation {
     }
   }
 
+  /// Extends the current episode, or starts one, and records it if it qualifies and is the longest
+  /// so far.
   private void extend(double from, double to, boolean isRegularOscillation) {
     if (ordinaryBeats >= BEATS_TO_END_EPISODE) {
       fromSeconds = from;

@@ -45,6 +45,7 @@ final class PrematurePairs {
   /// @param intervals the RR interval before each beat, or NaN
   static boolean[] find(double[] intervals) {
     boolean[] paired = candidates(intervals);
+    // Measure the ordinary beat-to-beat variation (scatter) in the intervals outside the pairs.
     int[] others =
         IntStream.range(0, intervals.length).filter(i -> !paired[i] && intervals[i] > 0).toArray();
     double[] steps = new double[others.length];
@@ -53,6 +54,8 @@ final class PrematurePairs {
         i -> i == 0 ? Double.NaN : Math.abs(intervals[others[i]] - intervals[others[i - 1]]));
     double[] scatter = Medians.movingMedian(steps, SCATTER_WINDOW_RADIUS);
     List<Pair> pairs = new ArrayList<>();
+    // Compute each candidate's contrast. `scatter` is indexed like `others`, so `next` tracks the
+    // position in `others` that corresponds to `i`.
     for (int i = 0, next = 0; i < intervals.length && others.length > 0; i += paired[i] ? 2 : 1) {
       while (next + 1 < others.length && others[next] < i) {
         next++;
@@ -72,6 +75,7 @@ final class PrematurePairs {
     return found;
   }
 
+  /// Whether the pair is one of `MIN_FREQUENT_PAIRS` consecutive pairs within `FREQUENT_BEATS`.
   private static boolean isFrequent(List<Pair> pairs, int pair) {
     return IntStream.rangeClosed(
             Math.max(0, pair - MIN_FREQUENT_PAIRS + 1),
@@ -90,6 +94,8 @@ final class PrematurePairs {
         scatter[Math.min(scatter.length - 1, index + SCATTER_WINDOW_RADIUS)]);
   }
 
+  /// Marks both intervals of every possible pair: a short interval and a longer one, whose mean is
+  /// close to the usual interval.
   private static boolean[] candidates(double[] intervals) {
     double[] means = new double[intervals.length];
     Arrays.setAll(

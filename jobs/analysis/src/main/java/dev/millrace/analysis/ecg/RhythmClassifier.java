@@ -115,6 +115,8 @@ final class RhythmClassifier {
             ? new IntervalPattern(plainIntervals, premature)
             : pattern;
     this.breathing = new boolean[intervals.length];
+    // Breathing explains an irregular beat if the intervals change smoothly, and P waves aren't
+    // known to be absent. The negated comparison also holds for a NaN correlation.
     for (int i = 0; i < intervals.length; i++) {
       if (irregular[i] && !(pWaveCorrelation[i] < ABSENT_P_CORRELATION) && pattern.isSmooth(i)) {
         irregular[i] = false;
@@ -256,6 +258,8 @@ final class RhythmClassifier {
     double[] confirmed =
         localMedians(
             plain, IntStream.range(0, plain.length).mapToDouble(i -> inPlain[i] ? 1 : 0).toArray());
+    // The moving median of 0s and 1s acts as a majority vote, here and in `confirmed`. A beat that
+    // has no pattern and wasn't proposed is NaN, and doesn't vote.
     double[] patterns = new double[found.length];
     Arrays.setAll(patterns, i -> hasPattern(i) ? 1 : found[i] ? 0 : Double.NaN);
     // Require a lasting pattern, because a long fibrillation has brief ones by chance.
@@ -309,12 +313,15 @@ final class RhythmClassifier {
     }
   }
 
+  /// Returns the jitter above which a beat is irregular. The lower limit applies if the P waves'
+  /// correlation is below `minPWaveCorrelation`.
   private double jitterLimit(int beat, double minPWaveCorrelation) {
     return pWaveCorrelation[beat] < minPWaveCorrelation ? JITTER_WITHOUT_P : MIN_IRREGULAR_JITTER;
   }
 
   /// Returns, for each beat, 1 if most of the beats around it appear to be triggered by a
-  /// pacemaker.
+  /// pacemaker. A beat appears so if it follows a pacing spike, or if wide beats are the usual
+  /// shape and their intervals are almost exactly constant.
   private double[] findPaced(double[] intervals) {
     double[] values = new double[intervals.length];
     Arrays.setAll(values, i -> Math.abs(intervals[i] - medians[i]));

@@ -107,6 +107,9 @@ final class RhythmEvents {
         times.clear();
       }
       times.add(beat.seconds());
+      // The window starts at the latest beat that is at least `windowSeconds` old. It is removed
+      // from `times`, whose size is then the number of intervals in the window. The comparisons
+      // below are negated so that they also hold while `lowest` and `highest` are NaN.
       double first = Double.NaN;
       while (beat.seconds() - times.element() >= windowSeconds) {
         first = times.remove();
@@ -135,7 +138,11 @@ final class RhythmEvents {
   private final class Runs {
     private final Comparator<EcgSummary.Run> order;
     private final int maxBridged;
+
+    /// The number of fast beats with a different label since the run's last beat. They are added to
+    /// the run if it continues after them.
     private int bridged;
+
     private long beats;
     private double start;
     private double end;

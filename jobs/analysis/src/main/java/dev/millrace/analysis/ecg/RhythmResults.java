@@ -119,6 +119,8 @@ final class RhythmResults {
         .text(leads.get(beat.lead()))
         .endRow();
     beatChart.add(beat.seconds(), beat.label().number());
+    // Chart the rate in beats per minute, to one decimal. If the interval is unknown, a NaN at the
+    // previous beat breaks the chart's line.
     if (!Double.isNaN(beat.intervalSeconds())) {
       rateChart.add(beat.seconds(), Math.rint(600 / beat.intervalSeconds()) / 10);
     } else if (!Double.isNaN(lastSeconds)) {

@@ -68,6 +68,8 @@ final class Spectrum {
 
   /// Fits a sine wave at each frequency by least squares, which is Lomb's periodogram.
   private void addSpectrum(int intervals, double meanMillis, double span) {
+    // `cos` and `sin` hold the current bin's wave at the time of each interval. Rotating them by
+    // `stepCos` and `stepSin` gives the next bin's wave without any more trigonometric calls.
     double[] cos = new double[intervals];
     double[] sin = new double[intervals];
     double[] stepCos = new double[intervals];
@@ -102,6 +104,8 @@ final class Spectrum {
         cos[i] = c * stepCos[i] - s * stepSin[i];
         sin[i] = s * stepCos[i] + c * stepSin[i];
       }
+      // Each name is a sum of products: `valueCos` is the sum of value × cos. `explained` is the
+      // sum of squares that the best fit of a × cos + b × sin accounts for.
       double sinSin = intervals - cosCos;
       double explained =
           (sinSin * valueCos * valueCos
@@ -109,6 +113,7 @@ final class Spectrum {
                   + cosCos * valueSin * valueSin)
               / (cosCos * sinSin - cosSin * cosSin);
       double power = explained / intervals * span * BIN_HERTZ;
+      // Weight each window by its length. The getters divide by the total length.
       if (bin < HF_BIN) {
         lfSum += power * span;
       } else {

@@ -83,6 +83,7 @@ final class TachycardiaRuns {
     backward.findRuns(false);
     for (int i = 0; i < intervals.length; i++) {
       int length = backward.lengths[intervals.length - 1 - i];
+      // Adopt a long run from the backward search, unless it overlaps one that is at least as long.
       if (length > MAX_SHORT_RUN_BEATS) {
         if (Arrays.stream(runs.lengths, i, i + length)
             .allMatch(existingLength -> existingLength < length)) {
@@ -183,7 +184,12 @@ final class TachycardiaRuns {
     return start;
   }
 
-  /// Finds short runs that follow each other so closely that only single slow beats remain.
+  /// Finds short runs that follow each other so closely that only single slow beats remain, as in
+  /// 1.3, 0.4, 0.4, 1.3, 0.4, 0.4, 1.3, 0.4, 0.4 s. `findRuns` misses them, because its baseline is
+  /// then fast too.
+  ///
+  /// `slow` collects the indexes of slow beats, and starts over when two are more than
+  /// `MAX_SALVO_BEATS` apart. Once it has `MIN_SALVOS`, the beats after each are marked as a salvo.
   private void findSalvos() {
     int[] slow = new int[intervals.length];
     int count = 0;

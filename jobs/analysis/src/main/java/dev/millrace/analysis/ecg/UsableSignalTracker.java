@@ -69,6 +69,8 @@ final class UsableSignalTracker implements QrsFinder.Listener {
   public void beat(Qrs beat) {
     advanceTo(beat.seconds());
     noisySeconds += beat.noisy() ? beat.seconds() - lastSeconds : 0;
+    // If only flat or beatless stretches lie between the previous beat and this one, the whole time
+    // between them is a pause.
     if (!afterBeat && pauseFollowsBeat) {
       pauses.add(pauseStart, beat.seconds() - pauseStart);
     } else {

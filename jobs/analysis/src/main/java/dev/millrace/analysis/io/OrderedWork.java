@@ -36,6 +36,7 @@ public final class OrderedWork<T> implements AutoCloseable {
       deliverOldestResult();
     }
     pending.add(new FutureTask<>(piece));
+    // With one piece at a time, the next has to wait for this one, so it is queued as urgent.
     queue.add(pending.getLast(), maxPending == 1);
   }
 

@@ -39,6 +39,8 @@ final class WorkQueue {
     helperRequester.accept(this::assist);
   }
 
+  /// Runs one piece on a helper thread. The worker calls this repeatedly until it returns false,
+  /// which means that no piece was waiting.
   private boolean assist() {
     try {
       return run(waiting.poll(IDLE_MILLIS, TimeUnit.MILLISECONDS));

@@ -70,6 +70,8 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
           ErrorCode.BAD_INPUT,
           "recording: several inputs, and the first is not a WFDB header: use 'millrace analyse'");
     }
+    // The job's script must be the file that the template names, ignoring its version, or both must
+    // have no script.
     if (!TemplateScript.of(template)
         .map(TemplateScript::file)
         .equals(script.map(it -> ObjectRef.current(it.file().bucket(), it.file().key())))) {
@@ -125,6 +127,8 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
       if (position >= sizeBytes()) {
         return 0;
       }
+      // `readInput` doesn't count as progress, and `read` does. A repeated read stops at
+      // `progressBytes`, so that the next one continues there and is counted.
       if (position != progressBytes) {
         int maxLength =
             position < progressBytes ? (int) Math.min(length, progressBytes - position) : length;

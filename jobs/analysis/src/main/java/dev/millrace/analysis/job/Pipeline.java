@@ -39,6 +39,8 @@ public final class Pipeline {
     Template template = baseTemplate.forFile(file);
     var findings = new Findings();
     findings.setting(template.setting());
+    // Templates for children turn off NEWS2, an early warning score for adults. The report must
+    // then not suggest another template, because all that it could suggest are for adults.
     if (!template.usesNews2()) {
       findings.proposeNoTemplate();
     }

@@ -34,7 +34,10 @@ public final class Redaction {
   }
 
   /// Returns the files in the form in which they may leave the cluster. Returns empty if they must
-  /// stay in the cluster or can't be read.
+  /// stay in the cluster or can't be read. They always stay if the template (the analysis settings)
+  /// has a `person` setting, or settings for individual files.
+  ///
+  /// @param maxLines how many lines of a table, or data records of a signal file, to inspect
   static Optional<List<Source>> redact(
       List<Source> files, Template template, long maxLines, Runnable cancellationCheck)
       throws IOException {

@@ -140,6 +140,9 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
                         LeadNames.isLead(scan.bestName(i))
                             || (template.method().isPresent() && numeric.size() == 1)))
             .toList();
+    // These columns might be leads: they have a generic name or a unit of voltage, or are the only
+    // numeric column. Only those with a generic name are tested below. The others can still be
+    // suggested in the warning.
     List<Integer> candidates =
         numeric.stream()
             .filter(i ->

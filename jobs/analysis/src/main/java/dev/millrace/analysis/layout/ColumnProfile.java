@@ -59,7 +59,9 @@ final class ColumnProfile {
         || !Field.numbers(cell).isEmpty();
   }
 
-  /// Adds a cell that is neither empty nor a missing-value code.
+  /// Adds a cell that is neither empty nor a missing-value code. It is counted as the first of
+  /// these that fits: a single number, a list of numbers or a bound such as `<50`, a blood pressure
+  /// such as `120/80`, or text.
   ///
   /// @return the cell's number as written, if it is a single number
   Optional<String> add(String cell) {
@@ -68,6 +70,7 @@ final class ColumnProfile {
       double value = quantity.get().value();
       changes += numbers++ > 0 && value != last ? 1 : 0;
       last = value;
+      // Remember the first unit that a cell has, unless the text after the number is only a flag.
       unit =
           unit.isEmpty()
                   && !quantity.get().unit().isEmpty()

@@ -71,6 +71,9 @@ record ColumnRoles(Sample sample, Template template) {
     Optional<Template.Measurements> configured = template.measurements();
     Optional<Integer> configuredChannel =
         configured.flatMap(Template.Measurements::channel).map(sample::indexOfColumn);
+    // The value column is the one in the template, or else one with a name such as `value`. Failing
+    // that, it is found from its numbers, which needs a channel column. None is looked for if a
+    // column is named after a vital sign, because the table is then wide.
     int value =
         configured
             .flatMap(Template.Measurements::value)
@@ -211,7 +214,8 @@ record ColumnRoles(Sample sample, Template template) {
 
   /// Whether a column could be the unit column. At least one of its cells must fit the vital sign
   /// named in the same row, unless no row can be checked. Temperatures are not checked. This rules
-  /// out columns that only look like units, such as a ward `C`, a sex `F` or a patient `K`.
+  /// out columns that only look like units, such as a ward `C`, a sex `F` or a patient `K`. A cell
+  /// fits if it is the sign's unit, `kPa`, `Hz` or empty.
   private boolean hasUnitsOf(int channel, int column) {
     List<Boolean> fitting =
         sample.rows().stream()
@@ -292,6 +296,8 @@ record ColumnRoles(Sample sample, Template template) {
                     && sample.repeats(i)
                     && (devices.isEmpty() || !sample.heading(i).hasName("room")))
             .toList();
+    // Prefer a clear name such as `patient`. Next come the vaguer names whose values repeat, as
+    // long as they include every column such as `subject_study_id`. Otherwise use those columns.
     List<Integer> ids = nonEmptyColumnsNamed(ID_OF_PERSON);
     return Stream.of(nonEmptyColumnsNamed(PERSON), repeating.containsAll(ids) ? repeating : ids)
         .filter(columns -> !columns.isEmpty())

@@ -38,10 +38,13 @@ public record Field(String source, Column column, Use use, Scale scale, boolean 
     YES_OR_NO,
     /// Each cell has a value followed by a quality indicator, which is ignored.
     FIRST_NUMBER,
+    /// A lead of an ECG, in which heartbeats are detected.
     LEAD,
     /// A waveform, whose samples are charted and counted.
     WAVE,
+    /// RR intervals (the times between heartbeats) in milliseconds.
     MILLISECOND_INTERVALS,
+    /// RR intervals in seconds.
     SECOND_INTERVALS,
     /// A row counter. It is ignored when checking whether two rows are duplicates.
     ROW_NUMBER;

@@ -62,6 +62,8 @@ public record Fields(
               _ -> new ArrayList<>());
       for (int index : sameName) {
         Field existing = all.get(index);
+        // Share the field if the new one has no numbers, or if the scales are equal and the units
+        // don't conflict. A new field with numbers replaces an existing one that has no unit.
         if (!profile.hasNumbers()
             || (existing.scale().equals(field.scale())
                 && (unit(field).isEmpty()
@@ -81,7 +83,9 @@ public record Fields(
 
     /// Builds the fields and makes their names unique. If several fields represent the same vital
     /// sign, the sign's name goes to the one that the template lists, or else to the one with the
-    /// most values.
+    /// most values. Each of the others gets its name in the file if that is still free and the
+    /// template doesn't list it, or else its unit as a suffix if that differs (`Temp [°F]`). A name
+    /// that is still taken gets a number (`HR #2`).
     Fields build() {
       Map<String, String> unitsByName = new HashMap<>();
       Comparator<Integer> order =

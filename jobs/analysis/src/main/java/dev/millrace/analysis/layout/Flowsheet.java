@@ -27,6 +27,8 @@ record Flowsheet(List<Rows.Line> lines, Dialect dialect) implements Rows.Opener 
       long chars = 0;
       int seen = 0;
       for (Rows.Line row; (row = all.nextFilled(cancellationCheck)) != null; ) {
+        // Skip any title, and collect the rows from the header of times onwards. Give up if the
+        // table is too large to hold in memory, or its first rows don't look like a flowsheet.
         if (!rows.isEmpty() || hasTimes(row.cells())) {
           rows.add(row.cells());
         }

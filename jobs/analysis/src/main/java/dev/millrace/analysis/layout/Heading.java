@@ -40,6 +40,8 @@ record Heading(String written, String name, Optional<String> unit) {
         : this;
   }
 
+  /// Returns a copy with this unit, without its brackets. Text that is empty or has only `-` and
+  /// `=` isn't a unit, and changes nothing.
   Heading withUnit(String other) {
     return other.matches("[-=]*")
         ? this
@@ -61,7 +63,8 @@ record Heading(String written, String name, Optional<String> unit) {
         || folded.equals(Column.normalizeName(written));
   }
 
-  /// Whether the name matches a pattern, after it has been normalized by `Column.normalizeName`.
+  /// Whether the name matches a pattern, after it has been reduced to its letters and digits in
+  /// lower case: `Patient_ID` is matched as `patientid`.
   boolean matches(Pattern names) {
     return names.matcher(Column.normalizeName(name)).matches();
   }

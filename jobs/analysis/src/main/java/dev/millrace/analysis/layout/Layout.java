@@ -164,6 +164,10 @@ public final class Layout {
       Heading heading = sample.heading(column);
       ColumnProfile profile = scan.scanner().column(column);
       List<Field> found;
+      // There are three cases. A column that isn't a measurement, such as an ID, is kept as text. A
+      // source of heartbeats gets the use that was found for it. Any other is matched to a vital
+      // sign, unless its name is misleading: it is a waveform, or a homonym such as `HF` next to
+      // `LF`. In a table of waveforms, numeric fields without rules count as waveforms too.
       if (!scan.measurementColumns().contains(column)) {
         boolean isRowNumber =
             (ColumnRoles.isIdentifier(heading) || heading.hasGenericName())
@@ -241,6 +245,8 @@ public final class Layout {
               "the times are uneven, so the samples count as evenly spaced at %s per second: if you know the rate, add --answer clock.column=none and clock.rate=NUMBER"
                   .formatted(Math.round(samplingRateHertz()))));
     }
+    // Look at the fields for which the template has no rules. The numeric ones are collected for a
+    // single warning. A text field gets its own warning if it seems meant to hold numbers.
     Set<String> unchecked = new LinkedHashSet<>();
     BiConsumer<List<Integer>, ColumnProfile> inspectField =
         (fieldIndexes, profile) -> {
@@ -293,6 +299,8 @@ public final class Layout {
     }
   }
 
+  /// Whether an unrecognized column could hold RR intervals, judging by its values and by rows that
+  /// are frequent enough to be heartbeats.
   private boolean mayHaveIntervals(int column) {
     Field field =
         fields.all().get(Objects.requireNonNull(fields.ofColumns().get(column)).getFirst());

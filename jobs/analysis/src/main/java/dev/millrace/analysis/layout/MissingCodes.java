@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.DoubleStream;
 
-/// Recognizes the codes that mark a missing value: common ones such as `n/a`, and those that the
-/// template lists.
+/// Recognizes the codes that mark a missing value in a table's cell: common ones such as `n/a`, and
+/// those that the template (the user's analysis settings) lists.
 public final class MissingCodes {
   private final Set<String> texts =
       new HashSet<>(

@@ -52,6 +52,8 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
   ///
   /// @throws AmbiguousFileException if there are any such columns
   void askIfAnyColumnMayIdentifyPersons() {
+    // A candidate has several values that recur (at most two distinct values for every three rows).
+    // Columns that tell apart simultaneous rows are the strongest candidates, and are listed first.
     List<Integer> possible =
         labelColumns()
             .filter(i ->
@@ -71,7 +73,8 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
   }
 
   /// Returns the label columns whose value is constant in the first rows. Such a column may still
-  /// change later in the file.
+  /// change later in the file. In a table with one row per measurement, its cells must also contain
+  /// digits.
   List<Integer> constantLabelColumns() {
     return labelColumns()
         .filter(i -> sample.distinctCount(i) == 1 && !nameSuggestsNonPerson(i))

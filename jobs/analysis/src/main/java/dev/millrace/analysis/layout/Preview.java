@@ -71,6 +71,9 @@ public record Preview(
         failure(layout, times));
   }
 
+  /// Returns the reason that the analysis will fail, if that is already certain. An open question
+  /// for the user isn't a failure. The columns are checked only in a table with one column per
+  /// vital sign, because in any other, a measurement may first appear in a later row.
   private static Optional<String> failure(Layout layout, List<String> times) {
     try {
       if (layout.questions().isEmpty() && layout.header().isWide()) {
