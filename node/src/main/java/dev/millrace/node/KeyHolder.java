@@ -140,10 +140,10 @@ final class KeyHolder {
       return; // The version was erased on purpose.
     }
     AnyNodeChunks chunks = new AnyNodeChunks(network.membership(), network.peers());
-    Catalog volumes = new DiskCatalog(chunks.node());
+    Catalog standInCatalog = new DiskCatalog(chunks.node());
     var oldContent =
         new EncryptedContentStore(
-            volumes,
+            standInCatalog,
             _ -> chunks,
             leases,
             keys,

@@ -45,7 +45,7 @@ final class MachineHealth implements AutoCloseable {
   private final NodeId node;
   private final FuseMountFailure mountFailure;
   private final Duties duties;
-  private final StoreHealth store;
+  private final StoreHealth storeHealth;
   private final VolumeLeases leases;
   private volatile Predicate<VolumeId> overdue = _ -> false;
 
@@ -64,7 +64,7 @@ final class MachineHealth implements AutoCloseable {
     var volumes = new StorageVolumes(home.node(), disks, nodes, volume -> overdue.test(volume));
     this.ledger = new MachineLedger(catalog, catalog::changeCount, volumes, clock);
     ledger.checkKeys(keys);
-    this.store =
+    this.storeHealth =
         new StoreHealth(
             catalog,
             keys,
@@ -93,12 +93,12 @@ final class MachineHealth implements AutoCloseable {
   /// the last one.
   LedgerReport report(boolean current) {
     DiskThreads.run(losses::save);
-    LedgerReport report = store.addTo(ledger.report(current), current);
-    Stream<Problem> ofFuse =
+    LedgerReport report = storeHealth.addTo(ledger.report(current), current);
+    Stream<Problem> fuseProblems =
         DiskThreads.call(mountFailure::read).stream()
             .map(why -> LocalProblems.unencryptedInputs("this machine", why));
     return new LedgerReport(
-        report.redundancy(), Stream.concat(report.problems().stream(), ofFuse).toList());
+        report.redundancy(), Stream.concat(report.problems().stream(), fuseProblems).toList());
   }
 
   List<NodeDuties> duties() {
@@ -107,14 +107,14 @@ final class MachineHealth implements AutoCloseable {
 
   /// Returns a function that computes the active alerts, given the alerts that were already sent.
   UnaryOperator<Map<String, String>> alerts(Supplier<List<NodeInfo>> nodes) {
-    return store.alerts(
+    return storeHealth.alerts(
         alreadySent -> AlertRules.ofMachine(nodes.get(), report(false).redundancy(), alreadySent));
   }
 
   /// Keeps the ledger of a running node up to date, until the result is closed.
   Registration start() {
     return Registration.of(
-        duties.start(Duty.DOUBTED_RESULTS, store.unverifiedResults()::step),
+        duties.start(Duty.DOUBTED_RESULTS, storeHealth.unverifiedResults()::step),
         duties.start(
             Duty.MACHINE_LEDGER,
             () -> {

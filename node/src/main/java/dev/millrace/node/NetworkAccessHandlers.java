@@ -38,12 +38,12 @@ record NetworkAccessHandlers(
   }
 
   private NetworkAccess state() {
-    Optional<ApiListener> open = api.get().filter(it -> !Hosts.isLoopback(it.bind()));
+    Optional<ApiListener> networkListener = api.get().filter(it -> !Hosts.isLoopback(it.bind()));
     return new NetworkAccess(
-        open.isPresent(),
+        networkListener.isPresent(),
         network.switchable(),
         url.get().orElse(""),
         HostNames.networkAddresses(),
-        open.map(ApiListener::fingerprint));
+        networkListener.map(ApiListener::fingerprint));
   }
 }

@@ -230,17 +230,17 @@ final class NodeMaintenance {
         daily,
         Duty.JOB_INDEX,
         new JobCleanup(directCatalog, parts.time(), config.keepResults())::indexJobs);
-    boolean retained =
+    boolean retentionSucceeded =
         runIf(
             daily, Duty.RETENTION, () -> applyRetention(directCatalog, parts.time(), config, ids));
-    boolean swept =
+    boolean sweepSucceeded =
         runIf(
             daily,
             Duty.ORPHANS,
             () ->
                 OrphanSweep.withoutGrace(soleWriter, parts.disks(), directCatalog, clock)
                     .sweepNextRound());
-    if (daily && retained && swept) {
+    if (daily && retentionSucceeded && sweepSucceeded) {
       parts.time().recordDailyCleanup();
     }
     runIf(

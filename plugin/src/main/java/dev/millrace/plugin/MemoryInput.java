@@ -54,14 +54,14 @@ final class MemoryInput {
   /// Returns the first position at or after `position` that directly follows a line starting with
   /// `lastLine`. An empty `lastLine` matches every line.
   private int nextBoundary(int position, byte[] lastLine) {
-    int line = 0;
+    int lineStart = 0;
     for (int at = 0; at < content.length && position > 0; at++) {
       if (content[at] == '\n') {
-        int end = Math.min(at, line + lastLine.length);
-        if (at + 1 >= position && Arrays.equals(content, line, end, lastLine, 0, lastLine.length)) {
+        int end = Math.min(at, lineStart + lastLine.length);
+        if (at + 1 >= position && Arrays.equals(content, lineStart, end, lastLine, 0, lastLine.length)) {
           return at + 1;
         }
-        line = at + 1;
+        lineStart = at + 1;
       }
     }
     return position == 0 ? 0 : content.length;

@@ -29,7 +29,7 @@ public record Option(
     String description) {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9-]{0,63}");
   private static final Pattern LETTER = Pattern.compile("[a-zA-Z0-9]?");
-  private static final int LINE = 200;
+  private static final int MAX_LINE_CHARS = 200;
 
   /// The type of the value.
   public sealed interface Value {
@@ -81,7 +81,7 @@ public record Option(
   }
 
   private static boolean isLine(String text) {
-    return text.length() <= LINE && text.chars().noneMatch(Character::isISOControl);
+    return text.length() <= MAX_LINE_CHARS && text.chars().noneMatch(Character::isISOControl);
   }
 
   /// Declares an option without a value.

@@ -20,7 +20,7 @@ import java.util.List;
 ///
 /// Immutable.
 public final class Rehearsal {
-  private static final int STATE_BYTES = 1 << 20;
+  private static final int MAX_STATE_BYTES = 1 << 20;
 
   private final Call call;
   private final List<MemoryInput> inputs;
@@ -105,7 +105,7 @@ public final class Rehearsal {
       case Call.Filter filter -> filter.run(piece, answer);
       case Call.Summary summary -> {
         byte[] state = summary.run(piece);
-        if (state.length > STATE_BYTES) {
+        if (state.length > MAX_STATE_BYTES) {
           throw new IllegalStateException(
               "a state of " + state.length + " bytes: 1 MiB is allowed");
         }

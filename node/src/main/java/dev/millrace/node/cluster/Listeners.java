@@ -142,7 +142,7 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
     /// Reserves the configured port, or the previous one if none is configured. If the port is 0,
     /// any free port will do: the port saved at the previous start is tried first, and then the
     /// ports from `candidate`.
-    int reserve(String bind, String key, OptionalInt configured, String previousText) {
+    int reserve(String bind, String settingName, OptionalInt configured, String previousText) {
       int previous = Integer.parseInt(previousText);
       boolean anyFreePort = configured.orElse(previous) == 0;
       for (int i = 0; i < (anyFreePort ? TRIES : 1); i++) {
@@ -157,7 +157,7 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
       throw configurationError(
           bind + ":" + configured.orElse(previous),
           "it is in use: stop the program that uses it, or choose a free port with --set %s=0"
-              .formatted(key));
+              .formatted(settingName));
     }
   }
 
