@@ -33,8 +33,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.ObjLongConsumer;
 
-/// Holds the master keys and the components that use them to read and write files. Only masters and
-/// gateways have a key holder. Thread-safe.
+/// Holds a cluster node's master keys, which encrypt the key of each file, and the components that
+/// use them to read and write files. Only masters (the nodes that replicate the catalog) and
+/// gateways (the nodes that serve the API) have a key holder. Thread-safe.
 final class KeyHolder {
   private final NodeContext context;
   private final NodeNetwork network;
@@ -84,8 +85,9 @@ final class KeyHolder {
     return ClusterKeys.fetch(peers, home.masterKeys(), context.random());
   }
 
-  /// Updates the API token. Its file is written only if the token has changed, so that a node can
-  /// start on a full disk.
+  /// Updates the API token, which is derived from the current master key and so changes with each
+  /// key rotation. The token file is written only if it is missing or contains a different token,
+  /// so that a node can start on a full disk.
   private synchronized void publishToken() {
     BearerToken current = BearerToken.of(keys.apiToken());
     token = current;
@@ -106,6 +108,10 @@ final class KeyHolder {
     return shared;
   }
 
+  /// Returns the secret behind chunk tokens, which authorize access to chunks on storage nodes.
+  ///
+  /// @param mastersSecret random bytes that only the masters know
+  /// @param masterKey the number of the current master key
   TokenSecret tokenSecret(Bytes mastersSecret, int masterKey) {
     return new TokenSecret(mastersSecret, masterKey, keys.chunkTokenSalt(masterKey));
   }
@@ -139,6 +145,8 @@ final class KeyHolder {
     if (ErasedList.hasVersion(catalog, version.id())) {
       return; // The version was erased on purpose.
     }
+    // Read without the current catalog. A stand-in catalog reports every volume as being on one
+    // node, and that node's chunk service is replaced by one that asks all storage nodes.
     AnyNodeChunks chunks = new AnyNodeChunks(network.membership(), network.peers());
     Catalog standInCatalog = new DiskCatalog(chunks.node());
     var oldContent =

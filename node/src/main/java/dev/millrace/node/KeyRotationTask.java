@@ -15,9 +15,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 
-/// Rotates the master key by rewrapping every data key with a new one, page by page. If the task is
-/// interrupted, some data keys remain wrapped with the old master key, which stays in the key ring.
-/// The next rotation rewraps them too.
+/// Rotates the master key. Each file version is encrypted with a data key, which the catalog stores
+/// wrapped (encrypted) with a master key. This task creates a new master key and rewraps every data
+/// key with it, one page of versions at a time.
+///
+/// If the task is interrupted, some data keys remain wrapped with the old master key, which stays
+/// in the key ring. The next rotation rewraps them too.
 final class KeyRotationTask {
   private final Catalog catalog;
   private final MasterKeys keys;
@@ -30,8 +33,8 @@ final class KeyRotationTask {
     this.keys = keys;
   }
 
-  /// Rotates the key in two passes, because a version can be moved to a name that the first pass
-  /// has already visited.
+  /// Creates the new key, and then goes through the versions twice. A pass visits them in name
+  /// order, so it misses a version that is moved to a name that the pass has already visited.
   KeyRotation run() {
     int keyNumber = newKey.getAsInt();
     return new KeyRotation(keyNumber, rewrapAll(keyNumber) + rewrapAll(keyNumber));

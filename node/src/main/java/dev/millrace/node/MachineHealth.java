@@ -37,7 +37,8 @@ import java.util.stream.Stream;
 
 /// Provides the health report and alerts of a standalone node, based on its disks. This includes
 /// the ledger, which counts the file versions that are short of copies, at risk or lost. It also
-/// provides the node's volume leases, because they depend on which chunks are lost. Thread-safe.
+/// provides the node's volume leases, which tell writers where to store new chunks, because they
+/// depend on which chunks are lost. Thread-safe.
 final class MachineHealth implements AutoCloseable {
 
   private final DiskLosses losses;
@@ -47,8 +48,12 @@ final class MachineHealth implements AutoCloseable {
   private final Duties duties;
   private final StoreHealth storeHealth;
   private final VolumeLeases leases;
+
+  /// Whether a volume has gone unverified for so long that the ledger shouldn't rely on it.
   private volatile Predicate<VolumeId> overdue = _ -> false;
 
+  /// @param peakMillis returns the latest timestamp that any catalog entry has had, which is used
+  ///   to detect clock jumps
   MachineHealth(
       Home home,
       Disks disks,

@@ -11,6 +11,7 @@ public final class Main {
 
   /// Runs one command and ends the process with its exit status.
   public static void main(String[] args) {
+    // The variable is set if `millrace local` started this process, which must then exit with it.
     String owner = System.getenv(ParentWatchdog.OWNER_PID_VARIABLE);
     if (owner != null) {
       ParentWatchdog.watchOwner(Long.parseLong(owner));

@@ -51,9 +51,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The master role, which makes this node a Raft voter of the catalog. While the node is the
-/// leader, it also runs the background tasks that must run only once per cluster. Those tasks start
-/// and stop with the leader's term. Thread-safe.
+/// The master role, which makes this node a Raft voter of the catalog (the metadata database).
+/// Thread-safe.
+///
+/// The constructor starts what every master runs. Whenever this node is elected leader, [#lead]
+/// also starts the controllers and background tasks (`Duty`) that must run only once per cluster.
+/// They are stopped when the leader's term ends.
 final class MasterRole implements AutoCloseable {
 
   private static final Problem KEEP_KEYS =
@@ -70,7 +73,11 @@ final class MasterRole implements AutoCloseable {
   private final ReplicatedCatalog raft;
 
   private final AlertChannels alerts;
+
+  /// Serves other nodes' catalog requests until it is closed.
   private final Registration served;
+
+  /// The services and background tasks that run whether or not this master is the leader.
   private final Registration maintenance;
 
   /// The task that rotates the master key, or null while this master isn't the leader.
@@ -79,6 +86,7 @@ final class MasterRole implements AutoCloseable {
   /// The controller of the volumes, or null while this master isn't the leader.
   private volatile @Nullable VolumeController controller;
 
+  /// The problems found in this master's latest term as leader, or null if it has never led.
   private volatile @Nullable StoreHealth health;
 
   /// Wraps a leader's term so that its catalog commands are counted. `CatalogCopier` uses the count
@@ -186,8 +194,9 @@ final class MasterRole implements AutoCloseable {
     return Registration.of(master::close, ClusterBackupMasters.serve(master, network.procedures()));
   }
 
-  /// Copies this node's alert settings into the catalog once its format supports them. Until that
-  /// upgrade is finished, each master uses only its own settings.
+  /// Copies this node's alert settings into the catalog. The catalog can store them only after the
+  /// cluster has been upgraded to the format of release 0.7. Until then, each master uses only its
+  /// own settings.
   private void copyAlertSettings() {
     if (raft.storedFormat() >= FeatureFormat.RELEASE_07) {
       alerts.copyConfiguredSettings(
@@ -199,6 +208,7 @@ final class MasterRole implements AutoCloseable {
     }
   }
 
+  /// Records the catalog's format version in the data directory, so that older releases reject it.
   private void raiseHomeFormat() {
     context.home().raiseFormat(raft.storedFormat());
   }
@@ -331,10 +341,13 @@ final class MasterRole implements AutoCloseable {
         moreProblems);
   }
 
-  /// Starts the background task that rewrites chunks into other volumes, when their own volume
-  /// can't be converted to their bucket's storage policy. It only runs while all masters respond.
-  /// After each replacement, it asks for an early backup of the catalog, and keeps the old chunks
-  /// until every master knows about the change.
+  /// Starts the background task that rewrites chunks into other volumes. This is needed when a
+  /// bucket's storage policy requires a volume to be converted between replication and erasure
+  /// coding, but other files in that volume need its current form.
+  ///
+  /// The task only runs while all masters respond. After replacing a file's chunks, it asks for an
+  /// early backup of the catalog, and keeps the old chunks until every master knows about the
+  /// change.
   private Registration rewriteChunks(
       LeadershipTerm term, VolumeController volumes, CatalogCopier copier) {
     ChunkReplacementBarrier replacementBarrier =
@@ -361,8 +374,9 @@ final class MasterRole implements AutoCloseable {
                         : Map.of()));
   }
 
-  /// Creates the task that backs up the catalog into the volumes. It counts both the leader's own
-  /// commands and those that it serves for other nodes as changes.
+  /// Creates the task that backs up the catalog into the volumes when the catalog has changed. The
+  /// change count is the sum of the leader's own commands and the commands that it serves for other
+  /// nodes. The task itself uses the unwrapped term's catalog, whose commands aren't counted.
   private CatalogCopier copier(CountedTerm term, HomeTime time) {
     return new CatalogCopier(
         new CatalogCopier.Places(raft, term.term().catalog(), keyHolder.content(), context.ids()),

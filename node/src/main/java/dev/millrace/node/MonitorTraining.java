@@ -32,9 +32,11 @@ public final class MonitorTraining {
     RunningNode node = ClusterTraining.await(() -> RunningNode.find(home));
     try (Millrace client = RemoteMillrace.of(node.gateway(home, false))) {
       ClusterAdmin cluster = client.admin().cluster();
+      // The results are discarded: these calls only have to run, so that their code is recorded.
       var _ = ClusterTraining.await(cluster::status);
       var _ = cluster.createToken(Set.of(Role.STORAGE), 1, Duration.ofMinutes(1));
       Thread.ofPlatform().daemon().start(() -> Main.run("monitor", "--restart=never"));
+      // The monitor runs in this process, so wait until the leader lists one with this process ID.
       long pid = ProcessHandle.current().pid();
       var _ =
           ClusterTraining.await(

@@ -39,7 +39,9 @@ final class NodeAdmin implements Admin {
   /// The maintenance tasks that an administrator can start.
   ///
   /// @param catalogCheck reads and verifies the catalog's tables; throws CORRUPT_CATALOG
-  /// @param ledger implements [Admin#ledger]
+  /// @param checkup runs the self-test of the sandbox in which users' commands run
+  /// @param ledger implements [Admin#ledger], the report on under-replicated and lost files. Its
+  ///   argument says whether to wait for a fresh count
   record Tasks(
       Scrubber scrubber,
       Runnable catalogCheck,

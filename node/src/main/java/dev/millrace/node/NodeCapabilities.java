@@ -59,9 +59,15 @@ final class NodeCapabilities implements Supplier<Equipment> {
     }
   }
 
-  /// Returns the current capabilities. Each sandbox level has its own entry, which says whether the
-  /// self-test passed at that level. `COMPLETE` is the entry for the full level, so it is false
-  /// unless that level was tested and passed.
+  /// Returns the current capabilities. The sandbox is described by named flags, of which there are
+  /// none until its self-test has run:
+  ///
+  /// - One flag for each tested property.
+  /// - One flag for the isolation level that was tested, which says whether the test passed.
+  ///   `COMPLETE` is the full level's flag. It is always reported, and is false if a lower level
+  ///   was tested.
+  /// - One flag for how the node runs stored software environments: as container images if the
+  ///   level has Linux namespaces, and otherwise by relocating them.
   @Override
   public Equipment get() {
     Map<String, Boolean> sandboxProperties = new HashMap<>();

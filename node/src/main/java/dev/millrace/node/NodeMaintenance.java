@@ -129,6 +129,8 @@ final class NodeMaintenance {
         new EraseParts(parts.catalog(), parts.content(), parts.keys(), ids, clock));
   }
 
+  /// Whether all disks are out of space. A running backup normally suspends garbage collection
+  /// (`GarbageHold`), but not in this case.
   private boolean isFull() {
     return parts.disks().usage().disks().stream()
         .allMatch(disk -> disk.freeBytes() - disk.headRoomBytes() < VolumePlacement.MIN_FREE_BYTES);
@@ -183,6 +185,7 @@ final class NodeMaintenance {
 
     var cleanup = new JobCleanup(catalog, time, config.keepResults());
 
+    // The argument tells the cleanup to delete results too, which it must if `expire` couldn't.
     var _ = cleanup.step(!expire(catalog, time, config, ids));
     var records = new Records(catalog);
     var _ =
@@ -223,6 +226,9 @@ final class NodeMaintenance {
     }
   }
 
+  /// Runs the part of the final round that follows closing the catalog to writers. Job indexing,
+  /// retention and the sweep for orphaned chunks run once a day. Garbage collection and the catalog
+  /// copy also run whenever this process has changed the catalog.
   private void finishRound(SoleWriter soleWriter, Catalog directCatalog) {
     boolean daily = parts.time().isDailyCleanupDue();
     boolean changed = daily || parts.catalog().changeCount() > 0;

@@ -71,6 +71,8 @@ record NodeProbes(
         fuseRefusal.get());
   }
 
+  /// Returns the delay that this node's disk and network link add to writes. A leader uses it to
+  /// decide whether to step down.
   WriteLatency latency() {
     return disks.latency().plus(line.latency());
   }

@@ -47,6 +47,8 @@ record Provisioning(StartVariables requested, Terminal terminal) {
     requested
         .buckets()
         .forEach(it -> attempt("MILLRACE_DEFAULT_BUCKETS", () -> buckets.createIfMissing(it)));
+    // If Millrace was started as `minio server FOLDER`, each subfolder becomes a bucket. The S3
+    // server repeats the check before it lists or removes buckets, or reports one as missing.
     requested
         .inPlaceOfMinio()
         .ifPresent(folder -> {
@@ -66,10 +68,12 @@ record Provisioning(StartVariables requested, Terminal terminal) {
     }
   }
 
-  /// Sets the root key. Two kinds of key may not be intended as an administrator's: MinIO's default
-  /// key, and a key from `MINIO_ACCESS_KEY`, which applications also use. The latter is trusted if
-  /// Millrace was started in place of `minio server`. Otherwise, these keys are set only if
-  /// `mayBecomeRoot` is true, which means that the store is empty or already has this root key.
+  /// Sets the root key. Two kinds of key might not be intended as an administrator's, so they are
+  /// set only if the store is empty or already has this root key (`mayBecomeRoot`):
+  ///
+  /// - A key from `MINIO_ACCESS_KEY`, because applications also use that variable. This restriction
+  ///   doesn't apply if Millrace was started in place of `minio server`.
+  /// - MinIO's default key. It is publicly known, so it also can't be used to sign in.
   private void setRoot(FrontendService service, StartVariables.RootKey key) {
     if (key.origin() == Origin.ACCESS_KEY
         && requested.inPlaceOfMinio().isEmpty()
@@ -133,6 +137,10 @@ record Provisioning(StartVariables requested, Terminal terminal) {
     UpService.printLine(terminal, line);
   }
 
+  /// Runs one step. If it fails because the store isn't upgraded yet (UNSUPPORTED) or is full
+  /// (EXHAUSTED), this only prints a message. Any other failure aborts startup.
+  ///
+  /// @param variables the variables or the folder that requested the step, for messages
   private void attempt(String variables, Runnable step) {
     try {
       step.run();

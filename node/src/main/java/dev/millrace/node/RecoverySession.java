@@ -37,7 +37,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Opens a home (a node's data directory) without its catalog (the metadata database), in order to
-/// restore, rebuild or roll back the catalog.
+/// replace the catalog in one of three ways:
+///
+/// - [#restore] loads one of the backup copies of the catalog that are stored in the volumes.
+/// - [#rebuild] is the last resort, and creates a catalog from the headers of the stored chunks.
+/// - [#undo] brings back a catalog that an earlier recovery replaced.
 final class RecoverySession implements AutoCloseable {
   private final Closer closer = new Closer();
   private final Home home;
@@ -117,7 +121,9 @@ final class RecoverySession implements AutoCloseable {
     }
   }
 
+  /// @param upTo the moment whose state to restore, or empty for the latest state
   CatalogReport restore(Optional<Instant> upTo) {
+    // The last two constructor arguments only matter in a cluster.
     CatalogRecovery.Restored restored = new CatalogRecovery(parts, 0, () -> {}).restore(upTo);
     List<String> notes = notes(restored);
     notes.add(keptStateNote);
@@ -153,6 +159,7 @@ final class RecoverySession implements AutoCloseable {
     return notes;
   }
 
+  /// @param forced whether to rebuild even if the catalog is intact or a copy of it exists
   CatalogReport rebuild(boolean forced) {
     CatalogFromChunks.Rebuilt rebuilt = new CatalogFromChunks(parts).rebuild(forced);
     List<String> notes = new ArrayList<>();
@@ -176,6 +183,8 @@ final class RecoverySession implements AutoCloseable {
         List.of());
   }
 
+  /// @param replaced the folder name of the catalog to bring back, or empty for the most recently
+  ///   replaced catalog
   CatalogReport undo(Optional<String> replaced) {
     CatalogRollback.Result result = new CatalogRollback(parts, time).reinstate(replaced);
     afterCatalogReplaced();
@@ -196,6 +205,8 @@ final class RecoverySession implements AutoCloseable {
 
   private void afterCatalogReplaced() {
     home.raiseFormat(CatalogFolder.FORMAT);
+    // The daily cleanup deletes the chunks that the catalog doesn't know. Marking it as done
+    // postpones it by a day, during which the recovery can be undone.
     time.recordDailyCleanup();
   }
 

@@ -29,6 +29,7 @@ public final class RemoteTraining {
     URI address = RunningNode.find(nodeHome).orElseThrow().address();
     Path certificate = nodeHome.resolve("tls/certificate.pem");
 
+    // The first client's data directory looks as it would after `millrace login`.
     Path loggedInHome = nodeHome.resolveSibling("logged-in");
     HomeFiles.makePrivateFolder(loggedInHome);
     URI server = Login.server("https://" + address.getAuthority());
@@ -36,6 +37,7 @@ public final class RemoteTraining {
         .put(server, Optional.of(Fingerprint.of(Pem.certificates(certificate).getFirst())));
     new Login(server, "", BearerToken.read(RunningNode.tokenFile(nodeHome))).save(loggedInHome);
 
+    // The second client finds the node through a `gateways` file, as a cluster's clients do.
     Path gatewayListHome = nodeHome.resolveSibling("with-gateways");
     HomeFiles.makePrivateFolder(gatewayListHome);
     GatewayList.write(gatewayListHome, List.of(address));

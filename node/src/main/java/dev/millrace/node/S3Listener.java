@@ -53,6 +53,7 @@ final class S3Listener implements AutoCloseable {
       if (port.isPresent()) {
         throw new MillraceException(e.code(), "s3.port: " + e.getMessage(), e);
       }
+      // The default port is taken, so let the operating system choose a free one.
       started = start(binding, 0, certificates, service, monitoring);
     }
     this.server = started;
@@ -78,6 +79,8 @@ final class S3Listener implements AutoCloseable {
             .flatMap(names -> names)
             .map(name -> name.toLowerCase(Locale.ROOT))
             .toList();
+    // These are the domains for virtual-hosted-style requests (`BUCKET.DOMAIN`). The special value
+    // `AUTO` stands for all of this node's own host names.
     List<String> domains =
         s3.domains().stream()
             .flatMap(name -> name.equals(S3Config.AUTO) ? ownHostNames.stream() : Stream.of(name))

@@ -25,9 +25,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Assembles the components that callers use: file operations, the service layer with its accounts
-/// and permissions, and the endpoint for volunteers. A standalone node and each gateway of a
-/// cluster use the same assembly. The service is created on demand, so that file commands don't pay
-/// for it. Thread-safe.
+/// and permissions, and the endpoint for volunteers (PCs that lend CPU time to jobs). A standalone
+/// node and each gateway of a cluster use the same assembly. The service layer is created on
+/// demand, so that commands that only work with files don't have to wait for it. Thread-safe.
 final class ServiceAssembly {
   /// The components that store files. The assembly doesn't close any of them.
   record Store(Catalog catalog, ContentStore content, VolumeLeases leases, MasterKeys keys) {}

@@ -26,6 +26,8 @@ import java.util.Optional;
 /// places volumes only on nodes with the `storage` role.
 ///
 /// @param nodes gives access to the chunks on all storage nodes, including this one
+/// @param routes handles the chunk requests that arrive at this node's data port
+/// @param scrubber verifies the stored chunks in the background
 /// @param contentPool the buffers shared by all file readers and writers in this process
 /// @param taskData the data that this node's workers read and write
 record StorageRole(
@@ -41,6 +43,7 @@ record StorageRole(
     ClusterView view = network.membership();
     DiskSet diskSet = new DiskSet(home, context.config(), context.ids(), context.clock());
     Disks disks = closer.add(diskSet.open(network.membership().isFirstStart()));
+    // The cache holds extra copies of parts of popular files.
     var cache =
         new PartCacheService(
             home.folder().resolve("cache"),

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 /// @param duties returns the background task states of all nodes, without blocking
 /// @param peakMillis returns the latest timestamp that any catalog entry has had
 /// @param format returns the version of the stored data format, which determines the enabled
-///   features
+///   features. From release 0.5's format on, new entries may be dated earlier than `peakMillis`
 record StoreHealth(
     Catalog catalog,
     MasterKeys keys,

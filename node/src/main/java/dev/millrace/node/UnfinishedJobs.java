@@ -38,12 +38,19 @@ final class UnfinishedJobs implements ResumeRule {
 
   private final NodeId node;
   private final Path file;
+
+  /// What the file contained when this node started.
   private final JobResumeState previous;
+
+  /// The plug-in versions in use, and the jobs that have been resumed since this node started.
   private JobResumeState current;
+
+  /// What the file contains, so that it is only written when something has changed.
   private JobResumeState written;
 
   /// @param file may be missing
-  /// @param versions the version of the jar for each plug-in's instruction
+  /// @param versions maps the name of each program (instruction) that a plug-in provides to the
+  ///   version of the plug-in's jar
   UnfinishedJobs(NodeId node, Path file, Map<String, String> versions) {
     this.node = node;
     this.file = file;

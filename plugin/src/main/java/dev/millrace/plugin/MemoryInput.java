@@ -52,13 +52,15 @@ final class MemoryInput {
   }
 
   /// Returns the first position at or after `position` that directly follows a line starting with
-  /// `lastLine`. An empty `lastLine` matches every line.
+  /// `lastLine`, or the end of the input if there is none. An empty `lastLine` matches every line.
+  /// Position 0 is always a boundary.
   private int nextBoundary(int position, byte[] lastLine) {
     int lineStart = 0;
     for (int at = 0; at < content.length && position > 0; at++) {
       if (content[at] == '\n') {
         int end = Math.min(at, lineStart + lastLine.length);
-        if (at + 1 >= position && Arrays.equals(content, lineStart, end, lastLine, 0, lastLine.length)) {
+        if (at + 1 >= position
+            && Arrays.equals(content, lineStart, end, lastLine, 0, lastLine.length)) {
           return at + 1;
         }
         lineStart = at + 1;

@@ -70,6 +70,8 @@ public record Option(
     require(LETTER.matcher(letter).matches(), "letter", letter);
     require(isLine(called), "name of the value", called);
     require(isLine(description), "description", description);
+    // A positional argument with a default may be left out. It must then be one of a fixed set of
+    // words, so that it can be told apart from the first input.
     boolean optionalWord = use == Use.WORD && !usual.isEmpty();
     require(!optionalWord || value instanceof Value.Choice, "word that may be left out", name);
   }

@@ -9,8 +9,8 @@ public final class Options {
 
   /// An option that a user gave.
   ///
-  /// @param typed the option as the user typed it, for messages: `-l` or `--lines`. For a word, the
-  ///   word itself
+  /// @param typed the option as the user typed it, for messages: `-l` or `--lines`. For a
+  ///   positional argument, the argument itself
   /// @param value the value; empty for a flag
   public record Given(Option option, String typed, String value) {}
 

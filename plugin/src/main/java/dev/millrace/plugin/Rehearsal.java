@@ -85,6 +85,7 @@ public final class Rehearsal {
       long at = 0;
       for (int i = 0; i < ends.size(); i++) {
         long end = Math.min(adjustCut(ends.get(i)), totalBytes());
+        // Skip empty pieces, except the last one, so that the call runs even on empty inputs.
         if (end > at || i == ends.size() - 1) {
           run(new MemoryPiece(segments(at, end), inputs.size(), keep), answer, states);
           at = end;
@@ -133,6 +134,7 @@ public final class Rehearsal {
   /// contains the byte after it, or to the last piece.
   private List<Segment> segments(long from, long to) {
     boolean last = to == totalBytes();
+    // The first filter drops the inputs before the piece, and the second drops those after it.
     return inputs.stream()
         .filter(input -> input.end() > from || input.start() >= from)
         .filter(input -> input.start() < to || (last && input.end() == input.start()))

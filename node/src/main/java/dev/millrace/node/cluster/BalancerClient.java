@@ -86,6 +86,8 @@ public final class BalancerClient implements AutoCloseable {
     return member.liveness() == Liveness.SUSPECT || member.liveness() == Liveness.LOST;
   }
 
+  /// Like [#atPrimary], but starts over after an outage until [#OUTAGE_RETRY_TIME] has passed, even
+  /// if there is no leader to say which balancer is the primary.
   private <T> T withLongTimeout(Function<Member, T> call) {
     long endNanos = clock.nanoTime() + OUTAGE_RETRY_TIME.toNanos();
     while (true) {
@@ -100,6 +102,9 @@ public final class BalancerClient implements AutoCloseable {
     }
   }
 
+  /// Runs a call on the primary balancer. If the primary is unavailable, this looks it up again and
+  /// retries: at once after the first failure, and then with pauses for [#FAILOVER_RETRY_TIME]. A
+  /// failure of the lookup itself is not retried.
   private <T> T atPrimary(Function<Member, T> call) {
     long endNanos = 0;
     for (boolean first = true; ; first = false) {

@@ -42,7 +42,8 @@ import org.slf4j.LoggerFactory;
 
 /// Keeps the master keys on a master or gateway (a key *holder*) in sync with the leader's. A
 /// holder's *key ring* is the set of master keys that it has. The `KeyRegister` is the catalog's
-/// record of which key is in use. Thread-safe.
+/// record of which key is in use. A node is *lost* once it has been silent for the time set in
+/// `cluster.lost-after`. Thread-safe.
 ///
 /// A rotation has three steps:
 ///
@@ -68,6 +69,7 @@ public final class ClusterKeys {
   private static final Procedure<KeyFingerprint, Bytes> SHARE =
       new Procedure<>(Service.BULK_ORDERS, "share-keys", Registry.KEY, Codec.BYTES);
 
+  /// The leader asks a holder to call `FETCH` immediately.
   private static final Procedure<Done, Done> REFRESH =
       new Procedure<>(Service.BULK_ORDERS, "refresh-keys", Codec.NOTHING, Codec.NOTHING);
 
@@ -121,6 +123,8 @@ public final class ClusterKeys {
               return keys.exportInUse();
             }),
         duties.start(Duty.MASTER_KEYS, this::refresh),
+        // Besides the periodic refresh, fetch the keys as soon as the cluster map shows a higher
+        // key number than this node has.
         view.onChange(mapChanged::signal),
         duties.start(
             Duty.MISSED_KEY,
@@ -179,6 +183,8 @@ public final class ClusterKeys {
         });
   }
 
+  /// Asks the holders one after another until this master has the key that the catalog records.
+  /// Holders that are known to be responding (`OPEN`) are asked first.
   private void fetchMissedKey(KeyFingerprint recorded) {
     activateIfPrepared(recorded);
     Iterator<Member> others =

@@ -22,8 +22,8 @@ import javax.net.ssl.SSLContext;
 /// The view of a cluster that a gateway serves. The gateway reads and writes files itself, and
 /// forwards cluster administration to the leader.
 public final class GatewayMillrace implements Millrace {
-  /// How long to search for the leader, which is long enough for several elections. Including a
-  /// final attempt at an unresponsive master, the search takes 15 s.
+  /// How long to search for the leader, which is long enough for several elections. If the last
+  /// attempt goes to a master that doesn't respond, the whole search can take 15 s.
   private static final Duration LEADER_SEARCH_TIME = Duration.ofSeconds(9);
 
   /// The longest time needed to find out that a master is unresponsive. If a call to the known
@@ -58,8 +58,12 @@ public final class GatewayMillrace implements Millrace {
     this.admin = new GatewayAdmin(localAdmin, members.leader(this::atLeader), view, members::admin);
   }
 
-  /// Runs a call on the leader. Some calls, such as a key rotation, wait there for a long time. If
-  /// the leader fails during such a call, the search for its successor still gets the full time.
+  /// Runs a call on the last known leader. If that fails, it searches the masters for the leader,
+  /// and runs the call there.
+  ///
+  /// If the first attempt failed after 3 s, the search gets the remaining 6 s. Some calls, such as
+  /// a key rotation, wait at the leader for a long time. If the first attempt failed after a
+  /// minute, the search therefore still gets its full 9 s.
   private <T> T atLeader(Function<Member, T> call) {
     Clock clock = Clock.system();
     Optional<NodeId> leader = view.map().leader().filter(id -> !view.unreachable().contains(id));

@@ -83,6 +83,7 @@ public final class LeaderAdmin implements ClusterAdmin {
   @Override
   public Optional<ClusterStatus> status() {
     term.confirm();
+    // Real problems are listed first, and reminders (mere advice) last.
     List<Problem> problems =
         Stream.of(
                 redundancy.problems(),
@@ -126,6 +127,8 @@ public final class LeaderAdmin implements ClusterAdmin {
 
   @Override
   public IssuedKey issueClientKey(String name, Set<ClientRight> rights) {
+    // The owner of a key with the WORK permission runs the tasks of every job whose program has the
+    // key's name. That name must therefore not belong to a program that a node already provides.
     for (NodeStatus node : memberRegistry.nodes()) {
       if (rights.contains(ClientRight.WORK) && node.equipment().programs().containsKey(name)) {
         throw refusal(
@@ -190,6 +193,8 @@ public final class LeaderAdmin implements ClusterAdmin {
   public void remove(NodeId node, Removal removal) {
     changeExclusively(() -> {
       Member member = member(node);
+      // A master normally has to give up its role first. That step is skipped if the leader has
+      // declared the node lost, and the user has asked to remove it as lost or by force.
       boolean confirmedLost = removal != Removal.DRAINED && member.liveness() == Liveness.LOST;
       if (member.has(Role.MASTER) && !confirmedLost) {
         throw refusal(
@@ -214,6 +219,7 @@ public final class LeaderAdmin implements ClusterAdmin {
     redundancy.requireSupported(policy);
     Bucket changed =
         term.catalog().execute(new CatalogCommand.SetBucketPolicy(bucket, policy, fullWrites));
+    // Nodes cache bucket settings. Return only when none of them can have the old policy cached.
     CachedBuckets.awaitExpiry();
     return changed;
   }

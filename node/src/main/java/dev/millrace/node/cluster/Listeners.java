@@ -27,6 +27,9 @@ import java.util.stream.Stream;
 /// directory), so that a plain `millrace up` reuses them. The file has one line: `LISTEN ADVERTISE
 /// CONTROL-PORT DATA-PORT RAFT-PORT API-PORT`.
 ///
+/// If LISTEN is `auto`, the node binds to this machine's address on the route to a master, or to
+/// 127.0.0.1 if no master is given. If ADVERTISE is `auto`, it advertises the bind address.
+///
 /// @param bind the bind address of the ports that other nodes use
 /// @param apiBind the bind address of the API
 /// @param addresses the addresses that are advertised to other nodes
@@ -74,6 +77,7 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
           host,
           "other machines can't connect to this address: specify this machine's network address with --listen, or set cluster.advertise");
     }
+    // Reject a host name that resolves to a loopback address, unless the master is on loopback too.
     if (Hosts.literal(host).isEmpty()
         && resolve(host).isLoopbackAddress()
         && master.filter(other -> !resolve(other).isLoopbackAddress()).isPresent()) {
@@ -128,6 +132,10 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
         || uniqueLocal);
   }
 
+  /// Chooses the node's ports, one after another.
+  ///
+  /// @param taken the ports that have been chosen so far
+  /// @param hasSavedPorts false at the first start, when the previous ports are only the defaults
   private record Ports(Set<Integer> taken, boolean hasSavedPorts, long pid) {
     /// Returns the port to try. A node's ports are always reserved in the same order, so
     /// `taken.size()` gives each of them a fixed position in the block. This way, a new choice

@@ -46,6 +46,7 @@ public record DefaultBuckets(Millrace store, S3Access s3, boolean asAtMinio, Con
     }
   }
 
+  /// Creates the bucket, or returns false if it already exists.
   private boolean create(BucketName name) {
     return Failures.tolerating(
         ErrorCode.BUCKET_EXISTS,

@@ -57,9 +57,9 @@ public final class GatewayList {
         .toList();
   }
 
-  /// Updates the list from the cluster if it hasn't been checked for ten minutes. A list that
-  /// contains none of the gateways' own addresses is left alone, because it points to a proxy or a
-  /// tunnel. Never fails.
+  /// Updates the list from the cluster if it hasn't been checked for ten minutes. The file's
+  /// modification time records the last check. A list that contains none of the gateways' own
+  /// addresses is left alone, because it points to a proxy or a tunnel. Never fails.
   public static void refresh(Path folder, Clock clock, Supplier<Optional<List<Member>>> cluster) {
     Path file = folder.resolve(NAME);
     try {

@@ -54,9 +54,16 @@ public final class Home implements AutoCloseable {
   /// later formats.
   private static final int CLUSTER_FORMAT = 2;
 
-  /// From this number on, a home's format number equals the data format version of its catalog, and
-  /// a third line in the `home` file marks a cluster member. A release can therefore reject a newer
-  /// home before opening anything in it.
+  /// From this number on, a home's format number equals the data format version of its catalog, so
+  /// that a release can reject a newer home before opening anything in it. Unlike 1 and 2, such a
+  /// number doesn't say whether the home is in a cluster, so a cluster member's `home` file gets a
+  /// third line:
+  ///
+  /// ```
+  /// millrace home 8
+  /// node NODE-ID
+  /// cluster
+  /// ```
   private static final int FIRST_FEATURE_FORMAT = 8;
 
   private static final String CLUSTER_LINE = "cluster\n";

@@ -33,8 +33,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - `ahead MILLIS` is the settled time plus a pending forward jump, or 0 if there is no such jump.
 ///
-/// - `seen CLOCK JUMP LASTED ORIGIN UPTIME` holds the other three fields of [JumpProtectedTime],
-///   followed by an uptime reading. It was added in data format 11.
+/// - `seen CLOCK JUMP LASTED ORIGIN UPTIME` holds the clock's last reading, the size of a pending
+///   jump and how long that jump has lasted. ORIGIN identifies the machine's boot, and UPTIME is
+///   the time since then, so a later process can measure how much time has really passed. This line
+///   is only written from data format 11 (release 0.5) on.
 ///
 /// The first releases wrote an empty file, whose modification time is the time of the last daily
 /// cleanup.
@@ -45,11 +47,15 @@ public final class HomeTime implements Clock {
   /// data expire later.
   private static final long SAVE_INTERVAL_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
+  /// Each `N` stands for a captured number. The groups are 1 daily, 2 settled and 3 ahead, and then
+  /// 4 CLOCK, 5 JUMP, 6 LASTED, 7 ORIGIN and 8 UPTIME from the optional `seen` line.
   private static final Pattern FILE_PATTERN =
       Pattern.compile(
           "daily N\nsettled N\nahead N\n(?:seen N N N (\\S+) N\n)?".replace("N", "(-?\\d{1,18})"));
   private static final Uptime UNKNOWN = new Uptime("unknown", 0);
 
+  /// @param dailyMillis the time of the last daily cleanup
+  /// @param uptime the machine's uptime when `time` was computed
   private record State(long dailyMillis, JumpProtectedTime time, Uptime uptime) {}
 
   private final Path file;
@@ -116,6 +122,8 @@ public final class HomeTime implements Clock {
     return observe().time();
   }
 
+  /// Reads the clock and advances the state in memory. If the last cleanup appears to lie in the
+  /// future, its time is moved back to the present, so that the next cleanup isn't postponed.
   private synchronized State observe() {
     Uptime uptime = clock.uptime();
     long now = clock.currentMillis();
@@ -136,6 +144,8 @@ public final class HomeTime implements Clock {
     }
   }
 
+  /// Whether the file is out of date: the cleanup time or the pending jump has changed, the save
+  /// interval has passed, or the saved uptime can't be compared, as after a reboot.
   private static boolean needsSaving(State saved, State now) {
     return saved.dailyMillis() != now.dailyMillis()
         || Math.abs(saved.time().jumpMillis() - now.time().jumpMillis())

@@ -44,14 +44,20 @@ record JumpProtectedTime(long settledMillis, long clockMillis, long jumpMillis, 
   ///
   /// @param passedMillis the measured time since this state, or empty after a reboot
   JumpProtectedTime at(long nowMillis, OptionalLong passedMillis) {
+    // Advance the settled time by the measured time, and compare the clock with it.
     JumpProtectedTime seen = of(settledMillis + passedMillis.orElse(0), nowMillis);
+    // If no jump was pending, or it has been undone or reversed, any new wait starts from zero.
     if (jumpMillis == 0 || Long.signum(seen.jumpMillis) != Long.signum(jumpMillis)) {
       return seen;
     }
+    // Only the part of the offset that has persisted throughout the wait can be accepted. If the
+    // clock was two hours ahead and is then five hours ahead, that part is two hours. The other
+    // three hours become a new jump once those two have been accepted.
     long jump = Math.abs(seen.jumpMillis) < Math.abs(jumpMillis) ? seen.jumpMillis : jumpMillis;
     // After a reboot there is no measured time, so use the system clock to tell how long the jump
     // has lasted. Otherwise a machine that only ever runs briefly would never accept the jump.
     long lasted = lastedMillis + passedMillis.orElse(Math.max(0, nowMillis - clockMillis));
+    // A jump back to before 2026, as caused by a dead clock battery, is never accepted.
     boolean plausible = jump > 0 || nowMillis >= Clock.FIRST_PLAUSIBLE_MILLIS;
     return plausible && lasted >= Math.min(Math.abs(jump), DAY_MILLIS)
         ? of(seen.settledMillis + jump, nowMillis)

@@ -63,7 +63,8 @@ public record LockHolder(long pid, String command) {
   }
 
   /// Recovers the command that the user typed from a process's NUL-separated command line. Returns
-  /// empty if the process isn't Millrace.
+  /// an empty Optional if the process isn't Millrace. Returns an empty string if the command line
+  /// mentions `millrace` but not its main class, in which case the typed command is unknown.
   static Optional<String> command(String commandLine) {
     List<String> words = new ArrayList<>(Arrays.asList(commandLine.split("\0", -1)));
     int main = words.indexOf(MAIN);

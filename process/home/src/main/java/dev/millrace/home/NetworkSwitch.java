@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /// The switch that opens a standalone node to other computers without a restart. While it is on,
 /// the node's data directory has a file `network-access`, which holds the address that share links
-/// use. The switch has no effect if `api.host` is set. Thread-safe. See decision 263.
+/// use. The switch has no effect if the `api.host` setting is set. Thread-safe. See decision 263.
 public final class NetworkSwitch {
   private static final Logger LOG = LoggerFactory.getLogger(NetworkSwitch.class);
 
@@ -65,6 +65,7 @@ public final class NetworkSwitch {
     try {
       String saved = Files.readString(file).strip();
       List<String> current = addresses.get();
+      // If the machine has no address at the moment, keep the saved one if it is an IP address.
       return current.contains(saved) || current.isEmpty()
           ? Hosts.literal(saved).map(_ -> saved)
           : Optional.of(current.getFirst());

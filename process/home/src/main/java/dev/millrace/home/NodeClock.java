@@ -23,6 +23,9 @@ import java.util.Optional;
 public final class NodeClock implements Clock {
   private final Clock machine;
   private final HomeTime homeTime;
+
+  /// The time that won the last comparison of the members' clocks, or empty if there is none, as on
+  /// a standalone node. A vote is *confirmed* if a majority on at least two machines agreed.
   private volatile Optional<ClockVote> vote = Optional.empty();
 
   public NodeClock(Home home, Clock machine) {
@@ -46,6 +49,8 @@ public final class NodeClock implements Clock {
     return last.isEmpty() ? machineMillis : last.get().correctedMillis(machineMillis, nanoTime());
   }
 
+  /// Returns the earliest that the true time can be. A confirmed vote removes the doubt about a
+  /// jump. Without one, this is the earlier of the clock and the time that ignores a recent jump.
   @Override
   public long earliestMillis() {
     JumpProtectedTime time = homeTime.now();
@@ -54,6 +59,8 @@ public final class NodeClock implements Clock {
         .orElseGet(time::earliestMillis);
   }
 
+  /// Returns the latest that the true time can be. With a confirmed vote, that is this clock's own
+  /// reading. Without one, it is the later of the clock and the time that ignores a recent jump.
   @Override
   public long latestMillis() {
     JumpProtectedTime time = homeTime.now();

@@ -33,7 +33,8 @@ public record RunningNode(long pid, URI address, Optional<URI> s3) {
 
   /// Returns the connection details for this node, which runs on the home in `folder`.
   ///
-  /// @param own whether `folder` is the caller's own home
+  /// @param own whether `folder` is the caller's own home. If so, calls about a single node, such
+  ///   as adding a disk, go to this node
   public Gateway gateway(Path folder, boolean own) {
     BearerToken token = BearerToken.read(tokenFile(folder));
     TlsChoice tls =

@@ -70,6 +70,8 @@ public record StartVariables(
   ///
   /// @throws MillraceException CONFIGURATION
   public static StartVariables read(Map<String, String> environment) {
+    // Each step removes the variables that it uses from this map. The MinIO variables that are left
+    // at the end are the ignored ones.
     Map<String, String> unread = new TreeMap<>(environment);
     unread.values().removeIf(String::isEmpty);
     Optional<Path> folder = consume(unread, "MILLRACE_MINIO_FOLDER").map(Path::of);
@@ -86,6 +88,12 @@ public record StartVariables(
     return Optional.ofNullable(unread.remove(name));
   }
 
+  /// Returns the root key from the first of these sources that provides one:
+  ///
+  /// 1. `ROOT_USER` and `ROOT_PASSWORD`, with the prefix `MILLRACE_` or `MINIO_`.
+  /// 2. MinIO's older `MINIO_ACCESS_KEY` and `MINIO_SECRET_KEY`. Setting only one of them is an
+  ///    error if Millrace replaces a MinIO container, and is otherwise ignored.
+  /// 3. MinIO's default key, if Millrace replaces a MinIO container.
   private static Optional<RootKey> root(Map<String, String> unread, boolean replacesMinio) {
     Optional<RootKey> key = pair(unread, PREFIXES, "ROOT_USER", "ROOT_PASSWORD", Origin.ROOT_USER);
     boolean hasOldPair =
@@ -133,6 +141,8 @@ public record StartVariables(
         .map(it -> it.variable.endsWith("_FILE") ? new Found(it.variable, contents(it)) : it);
   }
 
+  /// Reads the value from the file that a `_FILE` variable points to. A relative path that doesn't
+  /// exist is looked up in the container's secrets folder. A byte-order mark is removed.
   private static String contents(Found name) {
     Path given = Path.of(name.text);
     String shown = "the file '" + Text.printable(name.text) + "'";
@@ -162,6 +172,7 @@ public record StartVariables(
         .toList();
   }
 
+  /// Parses `NAME` or `NAME:POLICY`, such as `photos:download`.
   private static DefaultBucket bucket(String variable, String text) {
     String[] parts = text.split(":", 2);
     String policy = parts.length > 1 ? parts[1] : "none";
@@ -218,6 +229,7 @@ public record StartVariables(
     Map<String, String> settings = new TreeMap<>();
     if (replacesMinio) {
       settings.putAll(Map.of("s3.dialect", "minio", "s3.domains", "none", "s3.cors-origins", "*"));
+      // Only `api.url` may have a path. A variable with an unusable URL is listed as ignored.
       Map.of("MINIO_SERVER_URL", "s3.url", "MINIO_BROWSER_REDIRECT_URL", "api.url")
           .forEach((name, key) ->
               Optional.ofNullable(unread.get(name))
@@ -232,7 +244,8 @@ public record StartVariables(
         .ifPresent(it -> settings.put("s3.cors-origins", it));
     String domains = unread.getOrDefault("MINIO_DOMAIN", "");
     if (domains.matches("[\\w.-]+( *, *[\\w.-]+)*")) {
-      // In MinIO, `minio.DOMAIN` refers to the server itself, not to a bucket.
+      // In MinIO, `minio.DOMAIN` refers to the server itself, not to a bucket named `minio`. To get
+      // the same effect, list it as a domain too: `a.org` becomes `a.org,minio.a.org`.
       String names = domains.replaceAll("[\\w.-]+", "$0,minio.$0");
       settings.put("s3.domains", replacesMinio ? names : S3Config.AUTO + "," + names);
       unread.remove("MINIO_DOMAIN");

@@ -51,9 +51,11 @@ public final class BackgroundNodeStarter {
     boolean alreadyMember = Files.exists(home.resolve("gateways"));
     output.truncateIfTooLarge();
     shownBytes = output.file().toFile().length();
+    // Clear the variable, which `start` would set, so that the output doesn't include the full log.
     Process node = output.start(command, Map.of(LogSetup.TO_STANDARD_ERROR, ""));
     try {
       while (true) {
+        // Check before reading, so that everything that an exited node has written is shown.
         boolean alive = node.isAlive();
         if (showNewLines()
                 .anyMatch(line ->

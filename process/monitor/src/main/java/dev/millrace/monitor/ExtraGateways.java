@@ -36,8 +36,13 @@ final class ExtraGateways {
   private static final Logger LOG = LoggerFactory.getLogger(ExtraGateways.class);
 
   private final List<WatchedNode> nodes;
+
+  /// The homes of the nodes that the monitor was started with.
   private final List<Path> configuredHomes;
+
+  /// Every home that an extra gateway could use, whether or not it is in use.
   private final List<Path> extraHomes;
+
   private final Launcher launcher;
   private final MonitorConfig config;
   private final GatewayDemand demand;
@@ -65,6 +70,7 @@ final class ExtraGateways {
   }
 
   void step() {
+    // There is nothing to do if extra gateways are turned off, and none is left to retire.
     if (config.mostGateways() == 0 && homes().equals(configuredHomes)) {
       return;
     }
@@ -125,6 +131,7 @@ final class ExtraGateways {
           "--join="
               + millrace.admin().cluster().createToken(Set.of(Role.GATEWAY), 1, TOKEN_LIFETIME));
     }
+    // Give the gateway the same labels as the first of this machine's nodes.
     configuredHomes.stream()
         .flatMap(node -> member(node).stream())
         .findFirst()

@@ -39,6 +39,7 @@ final class LeaderClient implements PeerMonitors.Leader, AutoCloseable {
       }
       return node.callLeader(procedure, request, TIMEOUT);
     } catch (MillraceException e) {
+      // If the leader itself rejected the request, this home works, so keep using it.
       boolean refusedByLeader = node != null && e.code() == ErrorCode.PRECONDITION_FAILED;
       if (!refusedByLeader) {
         close();

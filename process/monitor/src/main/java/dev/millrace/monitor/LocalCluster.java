@@ -99,6 +99,8 @@ final class LocalCluster {
     shutdown.await();
   }
 
+  /// Starts the existing members. If there are none, or only the first node, that node is started
+  /// with `--cluster` to found the cluster.
   private void startMembers() {
     Path first = processes.homes().getFirst();
     if (members.stream().allMatch(first::equals)) {
@@ -108,6 +110,9 @@ final class LocalCluster {
     }
   }
 
+  /// Starts the nodes that aren't members yet. Each one waits for a join token on its standard
+  /// input, so they can start up while the cluster is still becoming available. The tokens grant
+  /// the master role until the cluster has the requested number of masters.
   private void joinOthers() {
     Map<Path, Process> others = new LinkedHashMap<>();
     for (Path home : processes.homes()) {
@@ -142,6 +147,8 @@ final class LocalCluster {
         .toList();
   }
 
+  /// Describes a node that is ready, or throws a retryable error. A node is ready when it has an
+  /// open session with the leader, serves its API and, if it is a master, is a Raft voter.
   private LocalNode openNode(Path home, ClusterStatus status) {
     long pid = Objects.requireNonNull(nodes.get(home)).pid();
     Member member =

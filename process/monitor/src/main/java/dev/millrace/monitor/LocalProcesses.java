@@ -104,6 +104,8 @@ final class LocalProcesses implements AutoCloseable {
     homes().stream()
         .filter(node -> machine(node).equals(machine))
         .forEach(node -> arguments.add(node.toString()));
+    // A monitor runs this shell command to restart a sibling, with the variables set for that
+    // restart. It appends a line to `restarts`, and runs the sibling's `start` script.
     String restart =
         "echo \"$MILLRACE_MACHINE by $MILLRACE_RESTARTER, lease $MILLRACE_LEASE\" >> %1$s/restarts; sh %1$s/\"$MILLRACE_MACHINE\"/start &"
             .formatted(quoted(folder));

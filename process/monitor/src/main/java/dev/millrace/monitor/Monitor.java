@@ -32,8 +32,9 @@ final class Monitor {
   private static final Duration NODE_CHECK_INTERVAL = Duration.ofMillis(250);
   private static final Duration CLUSTER_CALL_INTERVAL = Duration.ofSeconds(1);
 
-  /// How long shutdown waits for the leader, and then again for the nodes. A command must exit
-  /// within two seconds. A node that needs longer finishes stopping on its own.
+  /// How long shutdown waits for the final report to reach the leader, and then again for the nodes
+  /// to stop. Both waits must fit into the two seconds that a command has to exit. A node that
+  /// needs longer finishes stopping on its own.
   private static final Duration LAST_REPORT_TIMEOUT = Duration.ofMillis(700);
 
   private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
@@ -49,6 +50,8 @@ final class Monitor {
 
   private final Clock clock;
   private final List<WatchedNode> nodes = new CopyOnWriteArrayList<>();
+
+  /// The exception that ended a background loop. The main loop rethrows it, which ends the monitor.
   private volatile @Nullable RuntimeException failure;
 
   /// @throws MillraceException CONFIGURATION, NO_SUCH_FILE
@@ -115,6 +118,9 @@ final class Monitor {
     new ProcessOutputLog(folder).truncateIfTooLarge();
   }
 
+  /// Reports this machine's processes to the leader every second, and restarts the siblings that
+  /// have stopped reporting. On a normal shutdown, it asks the siblings not to restart this
+  /// monitor.
   private void report(ShutdownSignal shutdown) {
     Optional<PeerMonitors.Restart> restart =
         request.restart()

@@ -82,6 +82,7 @@ public final class ProcessSupervision implements Supervision {
         .map(found -> {
           Optional<RunningNode> node =
               RunningNode.find(folder).filter(it -> it.pid() == found.pid());
+          // For `millrace local`, show the log of its first node.
           return new HomeProcess(
               command,
               found.pid(),

@@ -52,6 +52,9 @@ public final class ConfigReader {
 
   private final Path file;
   private final Map<ConfigKey, JsonNode> values = new EnumMap<>(ConfigKey.class);
+
+  /// The sign-in settings, such as `ldap.url`, by path. `SignInKey` declares them instead of
+  /// [ConfigKey], and their values are kept as text, with one line for each entry of a list.
   private final Map<String, String> signInSettings = new HashMap<>();
 
   private ConfigReader(Path file) {
@@ -180,6 +183,7 @@ public final class ConfigReader {
     }
     String text = lines.stream().map(JsonNode::asText).collect(Collectors.joining("\n"));
     try {
+      // This call only validates the value.
       var _ = SignInSettings.DEFAULTS.with(Map.of(path, text));
     } catch (MillraceException e) {
       throw new MillraceException(
@@ -306,6 +310,7 @@ public final class ConfigReader {
 
   private S3Config s3() {
     OptionalInt port = portIfSet(ConfigKey.S3_PORT);
+    // If the API picks a free port and `s3.port` isn't set, the S3 endpoint picks a free port too.
     boolean anyPort = port.isEmpty() && number(ConfigKey.API_PORT) == 0;
     List<String> domains =
         Arrays.stream(text(ConfigKey.S3_DOMAINS).toLowerCase(Locale.ROOT).split(",", -1))

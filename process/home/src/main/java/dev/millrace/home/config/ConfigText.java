@@ -22,7 +22,9 @@ import java.util.regex.Pattern;
 /// and the stray characters in pasted text. The contents of strings and the line numbers are
 /// preserved.
 final class ConfigText {
-  /// Matches a string, a comment, or a character that TOML allows only inside strings and comments.
+  /// Matches, in this order: a `"""` string, a `'''` string, a `"` string, a `'` string, a comment,
+  /// or (as the group `foreign`) any character other than a tab, a line feed or printable ASCII.
+  /// Strings and comments are matched only so that the characters inside them are left alone.
   private static final Pattern TOKEN =
       Pattern.compile(
           "(?s)\"{3}(?:[^\"\\\\]++|\\\\.|\"(?!\"\"))*+\"{3,5}|'{3}.*?'{3,5}"

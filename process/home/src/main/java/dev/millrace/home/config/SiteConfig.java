@@ -9,8 +9,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// The settings that control how users reach a gateway.
+/// The settings that control how users reach a gateway, which is a node that serves the API.
 ///
+/// @param site the API's host names, public URL and trusted proxies, and whether it accepts plain
+///   HTTP
 /// @param console whether the web console is served
 /// @param certificate the certificate files, or empty to use the node's self-signed certificate
 /// @param signIn the validated values of the `SignInKey`s that are set, by path; some are secret
@@ -26,6 +28,7 @@ public record SiteConfig(
         .publicUrl(s3.host().orElse(host), port);
   }
 
+  /// Whether the text is a host name, or an IP address without brackets.
   static boolean isHost(String name) {
     return name.matches("[A-Za-z0-9]([\\w.-]{0,251}[A-Za-z0-9])?")
         || (!name.startsWith("[") && Hosts.literal(name).isPresent());
