@@ -22,7 +22,8 @@ import java.util.Optional;
 
 /// Runs a user's own analysis script once for each person in a recording, over that person's
 /// cleaned rows. A script failure is recorded in the report instead of failing the job, so that the
-/// built-in analysis results are kept. Not thread-safe.
+/// built-in analysis results are kept. Not thread-safe. See
+/// `docs/decisions/0172-custom-analysis-scripts.md`.
 public final class ScriptRuns {
   public static final String CLEANED = "cleaned.csv";
 
