@@ -22,14 +22,14 @@ final class SnapshotCatalog {
   /// @param progress receives the number of bytes read so far
   static List<String> read(
       Snapshot snapshot, PageReader pages, CatalogImport catalog, LongConsumer progress) {
-    boolean complete = true;
+    boolean generalRowsComplete = true;
     Map<Long, Bucket> buckets = new HashMap<>();
     for (String page : snapshot.general()) {
       progress.accept(0);
       PageReader.Rows found = pages.rows(page);
       catalog.rows().add(found.rows());
       found.rows().forEach(row -> row.bucket().ifPresent(it -> buckets.put(it.id(), it)));
-      complete &= found.complete();
+      generalRowsComplete &= found.complete();
     }
     var gaps = new VersionGaps(id -> buckets.computeIfAbsent(id, RowImport::standInBucket));
     long doneBytes = 0;
@@ -41,7 +41,7 @@ final class SnapshotCatalog {
       progress.accept(doneBytes);
     }
     List<String> failures = new ArrayList<>();
-    if (!complete) {
+    if (!generalRowsComplete) {
       List<BucketName> unnamed =
           catalog.rows().recreateMissingRows(snapshot.featureFormat(), snapshot.createdMillis());
       failures.add(

@@ -167,7 +167,7 @@ final class TargetInspection implements AutoCloseable {
     List<SnapshotState> states = new ArrayList<>();
     for (String id : ids.reversed()) {
       Optional<Snapshot> snapshot = repository.snapshots().find(id);
-      Set<String> ofChunks = Set.copyOf(snapshot.map(Snapshot::chunks).orElse(List.of()));
+      Set<String> chunkPages = Set.copyOf(snapshot.map(Snapshot::chunks).orElse(List.of()));
       long absent = snapshot.isPresent() ? 0 : 1;
       boolean allPagesRead = snapshot.isPresent();
       for (String page : snapshot.map(Snapshot::pages).orElse(List.of())) {
@@ -175,7 +175,7 @@ final class TargetInspection implements AutoCloseable {
         if (index.markNeeded(Id128.parse(page), true)) {
           Optional<List<Id128>> blobs = pages.ids(page);
           blobs.ifPresentOrElse(
-              all -> all.forEach(blob -> index.markNeeded(blob, !ofChunks.contains(page))),
+              all -> all.forEach(blob -> index.markNeeded(blob, !chunkPages.contains(page))),
               () -> lostPages.add(page));
           List<Id128> lost =
               blobs

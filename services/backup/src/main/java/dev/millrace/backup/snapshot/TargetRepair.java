@@ -154,18 +154,18 @@ public final class TargetRepair {
   /// snapshot is damaged, because that snapshot may need it.
   private List<String> failures(TargetInspection inspection, List<SnapshotState> states) {
     boolean damaged = states.stream().anyMatch(SnapshotState::damaged);
-    Set<String> fresh = Set.copyOf(inspection.newDamage());
-    Map<String, Long> noted = inspection.recordedDamage().snapshots();
+    Set<String> newlyDamagedFiles = Set.copyOf(inspection.newDamage());
+    Map<String, Long> recordedAbsentParts = inspection.recordedDamage().snapshots();
     return Stream.concat(
             repository.damage().entrySet().stream()
                 .filter(it ->
-                    fresh.contains(it.getKey())
+                    newlyDamagedFiles.contains(it.getKey())
                         ? !it.getValue().contentAvailable()
                         : damaged && it.getValue() == Integrity.UNREADABLE)
                 .map(it -> ProblemMessages.damagedFile(repository, it.getKey()))
                 .limit(ProblemMessages.MAX_LISTED),
             states.stream()
-                .filter(it -> it.damaged() && it.absentParts() > noted.getOrDefault(it.id(), 0L))
+                .filter(it -> it.damaged() && it.absentParts() > recordedAbsentParts.getOrDefault(it.id(), 0L))
                 .map(it -> ProblemMessages.damaged(repository, it))
                 .limit(ProblemMessages.MAX_LISTED))
         .toList();
