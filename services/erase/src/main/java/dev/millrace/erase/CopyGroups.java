@@ -29,7 +29,10 @@ final class CopyGroups {
 
   private final Catalog catalog;
   private final Map<VersionId, Copy> copies = new HashMap<>();
+
+  /// The copies in each group, keyed by the group's root in `parents`.
   private final Map<Object, List<Copy>> groups = new HashMap<>();
+
   private final Map<VersionId, Optional<VersionId>> sources = new HashMap<>();
 
   /// A union-find forest whose trees are the groups. Its members are version ids, and the two
@@ -55,8 +58,11 @@ final class CopyGroups {
     found.forEach(it -> groups.computeIfAbsent(root(it.id), _ -> new ArrayList<>()).add(it));
   }
 
-  /// Joins a rewritten copy to its source, if it is a complete copy and either has one of
-  /// `contents`. In a source record, the first entry is the copy and the others are its sources.
+  /// Joins a rewritten copy to its source, if it is a complete copy, and if the content of either
+  /// version is in `contents`. Both contents are then added to that set. A *local* source, which is
+  /// a file outside the store, is ignored.
+  ///
+  /// @param row a decoded source record: the copy, followed by its sources
   private void addRewritten(List<Source> row, Set<ContentTag> contents) {
     Source copy = row.getFirst();
     Source source = row.getLast();

@@ -51,6 +51,8 @@ final class CopyOrigins {
     return resultByCopy.size() + resultByStoredBytes.size() + possiblyDerivedContents.size();
   }
 
+  /// Learns from one record, which lists a copy followed by its sources. The record is skipped if
+  /// the copy already names its producer, or if the source is a file outside the store (*local*).
   private void followCopyRecord(List<Source> row) {
     Source copy = row.getFirst();
     Source source = row.getLast();
@@ -66,6 +68,8 @@ final class CopyOrigins {
     }
   }
 
+  /// Learns from a version that exists. It may be a job result that was copied. It may also share
+  /// its stored data with a known copy, which makes it a copy of the same result.
   private void examine(Source version) {
     if (copiedResultIds.contains(version.version())) {
       existingResults.put(version.version(), version);

@@ -58,8 +58,9 @@ record CopyTrace(TraceResults results, DerivationClassifier classifier) {
     });
     // Clients move a large file by copying it whole and deleting the source, so the source of a
     // complete copy is treated as being as closely related as the copy. The exception is a source
-    // that is a job result, because a result is classified by its job's inputs. It is only affected
-    // if the copy is OWN or MIXED.
+    // that is a job result, because a result is classified by its job's inputs. Such a source is
+    // only affected if the copy is OWN or MIXED. A spared copy (one that the user excluded from the
+    // erasure) never affects its source.
     if (isCompleteCopy(copy, first) && !results.isSpared(copy.version())) {
       boolean sourceIsUpload = classifier.origins().originalResult(first).isEmpty();
       Derivation.closest(

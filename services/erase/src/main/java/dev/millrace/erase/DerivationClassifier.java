@@ -40,6 +40,8 @@ record DerivationClassifier(
             classifyJobResult(source, key));
   }
 
+  /// Returns the derivation that a job result inherits from its job's inputs, or empty if the
+  /// version isn't a result of a traced job.
   Optional<Derivation> classifyJobResult(Source source, Supplier<String> key) {
     return source
         .producer()
@@ -89,6 +91,8 @@ record DerivationClassifier(
           withSameContent,
           origins.exists(result.get()) || (exists && version.producer().isPresent()));
     }
+    // The version looks like an upload, so equal content makes it POSSIBLE. If it may really be a
+    // copy of a job result or of parts of files, it is only UNTRACED, but at any size.
     boolean derived = origins.mayBeDerived(version.content());
     return Derivation.closest(
             withSameContent
@@ -114,6 +118,8 @@ record DerivationClassifier(
   private Optional<Derivation> suspectedResult(
       Source result, Optional<TracedVersion> withSameContent, boolean exists) {
     JobId job = result.producer().orElseThrow();
+    // True if the job itself wrote this version, as opposed to the version being a copy. Such a
+    // version has already been classified by its input.
     boolean original =
         exists && JobVersions.isDerived(JobVersions.resultVersionId(job), result.version());
     boolean hasInputMark = result.mark().isPresent();
@@ -123,6 +129,13 @@ record DerivationClassifier(
                 ? Optional.empty()
                 : results.sameOutput(result).map(DerivationClassifier::equalTo),
             hasInputMark ? results.ofGoneResult(result) : Optional.empty());
+    // Any of three findings makes the result UNTRACED:
+    // 1. A traced version has the same content. If it is a job result too, it must come from the
+    //    same job, and this result must be a copy without a mark. If it is an upload, it must exist
+    //    and be OWN or MIXED.
+    // 2. A gone result of the same job had the same content, and was recorded without a mark.
+    //    `beforeFormat11()` removes this result's mark for the lookup.
+    // 3. The result has no mark and no longer exists, and its job read a related file.
     Optional<Derivation> unconfirmed =
         Derivation.closest(
             withSameContent

@@ -14,6 +14,7 @@ enum DerivationDistance {
   /// The item could equally come from another file. It is reported, but never destroyed.
   UNTRACED;
 
+  /// Returns whether this is at least as close as `limit`. For example, `OWN` is within `MIXED`.
   boolean within(DerivationDistance limit) {
     return compareTo(limit) <= 0;
   }

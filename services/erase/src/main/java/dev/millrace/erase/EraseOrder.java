@@ -10,7 +10,9 @@ import java.util.List;
 /// under a random id until the erasure has finished.
 ///
 /// @param target the file or folder to erase
-/// @param upTo the most distantly related group of items to destroy
+/// @param upTo the most distantly related group of items to destroy. `OWN` destroys what derives
+///   only from the target, `MIXED` adds what also derives from other files, and `POSSIBLE` adds
+///   what may derive from the target without proof
 /// @param except the files and folders to leave in place
 /// @param storedUntilMillis the cutoff time. Anything stored in the target or moved there later
 ///   isn't erased

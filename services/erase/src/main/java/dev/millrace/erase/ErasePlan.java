@@ -81,6 +81,8 @@ record ErasePlan(
         new FileLinks(catalog)
             .within(targets).stream()
                 .filter(link -> erasureScope.coversAt(link.scope(), link.createdMillis()));
+    // The arguments are in the order of the `@param` list in the class comment. The last one,
+    // `currentOutsideTarget`, is empty during a restore, which passes no `targets`.
     return new ErasePlan(
         requested.stream().filter(isLocked.negate()).toList(),
         requested.stream().filter(isLocked).toList(),

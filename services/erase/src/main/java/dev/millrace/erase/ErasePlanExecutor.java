@@ -49,6 +49,9 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
         this::destroy);
   }
 
+  /// Destroys some versions of one key, oldest first. If older versions stay, it first hides them
+  /// behind a delete marker where possible, so that none of them becomes the current version.
+  ///
   /// @param toDestroy versions that all have the same key
   private void destroy(List<TracedVersion> toDestroy) {
     BucketName bucket = toDestroy.getFirst().bucket();

@@ -47,6 +47,11 @@ final class Eraser {
   private static final int MAX_RECORDS_PER_COMMAND = 250;
 
   /// The result of one search.
+  ///
+  /// @param named decides which versions the user asked to erase
+  /// @param trace everything that is related to those versions
+  /// @param plan what to destroy and what to keep
+  /// @param uploads the unfinished uploads to the target, which must be aborted
   record Round(
       NamedFiles named, ErasureTrace trace, ErasePlan plan, List<UnfinishedUpload> uploads) {
     List<Item> items() {
@@ -151,8 +156,10 @@ final class Eraser {
       executor.run(round.plan());
       destroyed.addAll(round.items());
       round = search();
+      // The erasure is finished if the new search found no version to destroy and no new job.
       if (round.plan().versions().isEmpty()
           && round.plan().jobs().stream().map(TracedJob::id).allMatch(jobs::containsKey)) {
+        // A version that was locked after it had been planned for destruction has survived.
         round.plan().items(round.plan().locked()).forEach(destroyed::remove);
         executor.deleteUnusedJobRecords(List.copyOf(jobs.values()));
         executor.removeLoneMarkers(order.target());

@@ -45,6 +45,7 @@ final class ErasureMarks {
     Stream.concat(former.foreign().stream(), former.renamedAway().stream())
         .forEach(id -> mark(ErasureHashes.moved(id)));
 
+    // Mark the related versions that the store no longer has, because a backup may still have them.
     Stream.concat(former.own().stream(), results.goneVersions(order.upTo()))
         .filter(id -> !results.foundExisting(id))
         .forEach(id -> mark(ErasureHashes.version(id)));
@@ -53,14 +54,19 @@ final class ErasureMarks {
     }
   }
 
+  /// Exempts the versions that the plan keeps, and marks the versions and jobs that it destroys.
   private void markPlan(EraseParts parts, ErasePlan plan) {
     Stream.concat(plan.locked().stream(), plan.kept().stream()).forEach(it -> markAsKept(it.id()));
+    // A job's mark covers everything that it wrote. A non-empty `outputs()` means that its outputs
+    // are classified one by one, and that some may be unrelated, so such a job gets no mark.
     plan.jobs().stream()
         .filter(job -> job.outputs().isEmpty() && job.combined().group().within(order.upTo()))
         .forEach(job -> mark(ErasureHashes.job(job.id())));
     for (TracedVersion version : plan.versions()) {
       mark(ErasureHashes.version(version.id()));
       mark(Id128.parse(version.storage()));
+      // If no job produced the file, also mark the copies that `millrace run` may have uploaded as
+      // job inputs. An opaque ETag means a multipart upload, whose parts need a mark too.
       if (version.producer().isEmpty() && version.content().sizeBytes() > 0) {
         mark(ErasureHashes.localInput(version.content()));
         if (version.content().opaque()) {

@@ -57,6 +57,10 @@ final class ErasureTrace {
     return Stream.concat(identicalContent.unreadable().stream(), unreadableArchives.stream());
   }
 
+  /// Runs the tracing rules until they find nothing new. In order, they find the related existing
+  /// versions, the copies whose bytes were rewritten, the archives of shipped folders (`--ship`),
+  /// the jobs that read a related file, the summaries of analyses, and the versions that a rename
+  /// left under another name.
   void run() {
     var versions = new UncheckedVersionLookup(catalog);
     var classifier = new DerivationClassifier(results, origins, identicalContent);

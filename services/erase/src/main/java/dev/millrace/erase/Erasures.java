@@ -175,6 +175,8 @@ public final class Erasures implements AutoCloseable {
         && !reachesBackups(order)) {
       throw notFoundError(target);
     }
+    // Collect what is only reported: other places from which the data could be recovered
+    // (`elsewhere`), and copies of job results whose inputs are unknown (`untraced`).
     var sources = new OtherRecoverySources(parts.catalog(), round);
     boolean backedUp = !BackupWithErasedData.of(parts.catalog(), nowMillis).isEmpty();
     List<Item> elsewhere =
@@ -206,6 +208,8 @@ public final class Erasures implements AutoCloseable {
     }
     leftovers.addAll(RemainingData.of(parts, round));
     TraceResults remaining = round.trace().results();
+    // The three lists are what is destroyed, what is kept, and what can't be removed. The last
+    // argument says whether the erasure is complete, so that nothing related can still be read.
     return new Erasure(
         target.toString(),
         request.dryRun(),
@@ -294,10 +298,12 @@ public final class Erasures implements AutoCloseable {
     }
   }
 
+  /// Returns the versions of which some node has cached parts, to serve a popular share link.
   private List<TracedVersion> cached(List<TracedVersion> versions) {
     return versions.stream().filter(it -> !shared.spread(it.ref()).cached().isEmpty()).toList();
   }
 
+  /// Waits for nodes to drop these versions from their caches, and returns any that remain.
   private List<TracedVersion> awaitCacheEviction(List<TracedVersion> destroyed) {
     for (int second = 0; second < CACHE_WAIT_SECONDS && !cached(destroyed).isEmpty(); second++) {
       Waits.pause("erase", Duration.ofSeconds(1));

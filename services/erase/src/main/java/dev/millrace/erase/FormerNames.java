@@ -80,6 +80,8 @@ final class FormerNames {
   FormerNames(Catalog catalog, KeyScope target, Predicate<KeyScope> inside, long untilMillis) {
     this.catalog = catalog;
     List<MoveRecord> moves = movesInvolving(target);
+    // Step 1: a version becomes foreign when it is moved out of the target, or moved in too late.
+    // It stops being foreign if it is moved back in before the cutoff.
     for (MoveRecord move : moves) {
       boolean late = move.timeMillis() > untilMillis && !inside.test(move.from());
       if (!inside.test(move.to()) || late) {
@@ -91,6 +93,8 @@ final class FormerNames {
         lateNames.add(move.to());
       }
     }
+    // Step 2: drop the foreign versions from each move, noting the names in the target that they
+    // left. Follow the remaining versions back to their former names.
     for (MoveRecord move : moves) {
       Set<VersionId> ids = new HashSet<>(versionsMovedIn(move));
       if (ids.removeIf(foreignVersions::contains) && inside.test(move.from())) {
@@ -101,6 +105,7 @@ final class FormerNames {
         followBack(new Hop(move, ids, true));
       }
     }
+    // Step 3: any other version that passed through a former name belongs to another file.
     formerMillis.keySet().removeIf(target::covers);
     formerMillis.keySet().stream()
         .flatMap(name ->
@@ -142,6 +147,9 @@ final class FormerNames {
             .forEach(belongingVersions::add);
         formerMillis.merge(move.from(), move.timeMillis(), Math::max);
       }
+      // Choose the versions to follow further back, which are normally all that the move took. The
+      // exception is a whole move that was followed by an `mv`. Only one of its versions went on to
+      // reach the target, so only that one is followed.
       Set<VersionId> before = wholeHistory || !move.whole() ? Set.copyOf(move.versions()) : hop.ids;
       earlier(catalog, move.from(), move.sequence())
           .forEach(it -> {

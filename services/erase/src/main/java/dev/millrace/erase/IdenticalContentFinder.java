@@ -36,8 +36,12 @@ final class IdenticalContentFinder {
   private final TraceResults results;
   private final Map<LookupKey, Optional<String>> digests = new HashMap<>();
   private final Set<ObjectRef> unreadable = new LinkedHashSet<>();
+
+  /// The traced versions by size, and then by the digest of their start and end, which is empty for
+  /// an unreadable version. Filled on demand.
   private final Map<Long, Map<Optional<String>, List<TracedVersion>>> bySizeAndEnds =
       new HashMap<>();
+
   private Map<Long, List<TracedVersion>> bySize = Map.of();
   private Set<Long> opaqueSizes = Set.of();
 
@@ -74,6 +78,8 @@ final class IdenticalContentFinder {
         .collect(Collectors.toSet());
   }
 
+  /// Finds a traced version with the same content as an existing version. A match by ETag that is
+  /// `OWN` (derived only from the erased files) ends the search, because no match could be closer.
   Optional<TracedVersion> findMatch(StoredVersion version) {
     ContentTag tag = ContentTag.of(version);
     Optional<TracedVersion> byEtag = results.withContent(tag);
@@ -103,7 +109,9 @@ final class IdenticalContentFinder {
         : digest(ref, tag, true).flatMap(md5 -> withMd5(sameEnds, md5)).or(() -> byEtag);
   }
 
-  /// Finds a traced version with the same content as a version that no longer exists.
+  /// Finds a traced version with the same content as a version that no longer exists, so that only
+  /// its size and ETag are known. If that ETag is an MD5, but a traced version of the same size has
+  /// an opaque ETag, the traced versions of that size are read to compute their MD5s.
   Optional<TracedVersion> findMatch(ContentTag deletedContent) {
     return results
         .withContent(deletedContent)

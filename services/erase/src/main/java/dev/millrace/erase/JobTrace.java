@@ -97,6 +97,8 @@ record JobTrace(
       }
     }
 
+    /// Traces the job. A job that reused an earlier job's result inherits that job's trace. If the
+    /// earlier job is unrelated, only this job's own parameter table can still make it related.
     Optional<TracedJob> trace() {
       return job.reusedFrom().isEmpty()
           ? traceInputs()
@@ -131,6 +133,8 @@ record JobTrace(
           Stream.concat(inputs.stream(), furtherFileDerivations.stream()).toList();
       return Derivation.ofAll(all)
           .map(combined -> {
+            // An `--each` job writes one output per input. Unless all its inputs are OWN, classify
+            // the outputs one by one, so that the outputs of unrelated inputs are kept.
             Map<Integer, Derivation> byInputIndex =
                 spec.program().settings().each()
                         && table.isEmpty()
@@ -151,7 +155,8 @@ record JobTrace(
     }
 
     /// Returns the derivation of each output of an `--each` job, keyed by the index of the output's
-    /// first input.
+    /// first input. Each output is made from `groupSize` consecutive inputs: a main file and its
+    /// companion files.
     private Map<Integer, Derivation> outputs(
         List<Optional<Derivation>> inputs, List<Optional<Derivation>> furtherFileDerivations) {
       Map<Integer, Derivation> outputs = new HashMap<>();

@@ -38,8 +38,9 @@ record NameRemoval(Catalog catalog, IdSource ids) {
     }
   }
 
-  /// Deletes move records, oldest first, so that the remaining ones can still be found after a
-  /// crash.
+  /// Deletes the records of the moves that brought files into `scopes`, unless a moved version
+  /// still exists. A scope inside another one is skipped, because the outer scope covers it. The
+  /// records are deleted oldest first, so that the remaining ones can still be found after a crash.
   private void forgetMoves(Set<KeyScope> scopes) {
     scopes.stream()
         .filter(scope -> scope.withAncestors().stream().skip(1).noneMatch(scopes::contains))

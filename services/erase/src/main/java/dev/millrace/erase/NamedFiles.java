@@ -22,6 +22,10 @@ record NamedFiles(EraseOrder order, FormerNames former, RenamedFileHistory fileH
     return order.coversAt(name, millis) && !former.arrivedLate(name);
   }
 
+  /// Accepts a version that was stored in the target by the cutoff time, unless it belongs to
+  /// another file. A version under an excluded name is accepted too, so that `exempts` is consulted
+  /// and the version is recorded as spared. The history of a file that was renamed away is only a
+  /// `POSSIBLE` match.
   @Override
   public Optional<Derivation> derivation(StoredVersion version) {
     KeyScope name = KeyScope.of(version.bucket(), version.key());

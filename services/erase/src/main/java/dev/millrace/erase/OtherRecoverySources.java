@@ -57,6 +57,10 @@ record OtherRecoverySources(Catalog catalog, Eraser.Round round) {
                 "a job has made a named file from it, and can do so again"));
   }
 
+  /// Returns the inputs from which one job made these results. An input *group* is a main file and
+  /// its companion files. If the job read only one group, that group is the answer. With several
+  /// groups, only an `--each` job has a sole source for each result, which is found by matching the
+  /// result's original path with the output path of each group.
   private Stream<ObjectRef> inputs(JobSpec spec, List<TracedVersion> results) {
     int groupSize = spec.program().settings().companions().groupSize();
     if (spec.inputs().size() <= groupSize) {

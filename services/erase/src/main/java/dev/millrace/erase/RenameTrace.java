@@ -67,6 +67,9 @@ final class RenameTrace {
         && markerMillis - copyMillis <= RENAME_MILLIS;
   }
 
+  /// Follows the renames that the catalog recorded, and then infers further ones among the found
+  /// versions that share their stored data. The inference repeats until it finds nothing new,
+  /// because a file may have been renamed several times.
   void run() {
     Collection<List<TracedVersion>> groups =
         results.existing().stream().collect(Collectors.groupingBy(TracedVersion::storage)).values();
@@ -169,6 +172,10 @@ final class RenameTrace {
         || scope.coversAt(version.name(), version.createdMillis());
   }
 
+  /// Infers a rename that the catalog didn't record. `source` was renamed if the next entry in its
+  /// history is a delete marker, and one of `copies` was stored under another name just before that
+  /// marker. If only the copy belongs to an erased file, the earlier versions under the old name
+  /// are added. If only the source does, the later versions under the new name are added.
   private void follow(TracedVersion source, List<TracedVersion> copies) {
     List<Listed> history = versions.history(source.bucket(), source.key());
     Optional<Listed> marker =
@@ -193,6 +200,8 @@ final class RenameTrace {
     }
   }
 
+  /// Returns the entries that follow `version` in the list. A history is listed newest first, so
+  /// these are the older entries, or the newer ones if the caller has reversed the list.
   private static Stream<Listed> entriesAfter(List<Listed> history, TracedVersion version) {
     return history.stream().dropWhile(it -> !it.version().equals(version.id())).skip(1);
   }

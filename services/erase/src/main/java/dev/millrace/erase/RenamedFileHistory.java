@@ -108,6 +108,8 @@ final class RenamedFileHistory {
           all.hasNext() && count <= Eraser.MAX_VERSIONS; ) {
         Listed entry = all.next();
         KeyScope name = KeyScope.of(scope.bucket(), entry.key());
+        // Each key's entries are listed newest first. `deleted` is true from a delete marker until
+        // the next key begins, which is recognized by its current entry.
         deleted = entry.deleteMarker() || (deleted && !entry.current());
         if (excepted.test(name)) {
           continue;
@@ -125,7 +127,9 @@ final class RenamedFileHistory {
     return deletions;
   }
 
-  /// Returns the present name of a file that was copied just before its deletion.
+  /// Returns the present name of a file that was copied just before its deletion. If the copy is
+  /// inside the target too, it may have been renamed again. That later deletion has already been
+  /// processed, so its destination is reused.
   private Optional<Destination> afterRename(Deletion deletion, CopyGroups groups) {
     Listed source = deletion.versions.getFirst();
     List<Copy> copies = groups.of(source.version());
@@ -185,6 +189,7 @@ final class RenamedFileHistory {
         .findFirst();
   }
 
+  /// Returns whether a copy is in a user's bucket, and is outside the target or excluded from it.
   private boolean isOutside(Copy copy) {
     KeyScope name = copy.name();
     return !name.bucket().system()

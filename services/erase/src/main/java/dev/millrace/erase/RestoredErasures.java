@@ -56,6 +56,8 @@ public final class RestoredErasures {
 
     @Override
     public Optional<Derivation> derivation(StoredVersion version) {
+      // A version that was renamed away is erased only if a mark identifies it by more than its
+      // name: by its id, its data or the job that produced it.
       boolean covered =
           chosen.covers(version, keys)
               && list.covers(version, keys)
@@ -141,6 +143,7 @@ public final class RestoredErasures {
     return upTo == Group.OWN ? list : list.onlyThoseRemovingMixedResults();
   }
 
+  /// Builds the starting point for the search of one plan: which versions count as erased.
   private static Erased subject(Catalog catalog, ErasedList list, Group upTo, MasterKeys keys) {
     // Protect the history of renamed files only in the OWN plan. The other plan includes erasures
     // with --all, which destroys that history too, and the marks don't distinguish --all from

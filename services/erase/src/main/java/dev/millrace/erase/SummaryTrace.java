@@ -37,6 +37,7 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
       Pattern.compile("(?m)^\\x{FEFF}?(?:\"'?((?:[^\"]++|\"\")*+)\"|'?([^,\\r\\n]*)),");
 
   void run() {
+    // Collect every name that the report of a related recording has had.
     Set<KeyScope> reports = new HashSet<>();
     for (TracedVersion it : results.existing()) {
       if (it.producer().isPresent() && it.key().value().endsWith("/" + Report.FILE)) {
@@ -45,6 +46,9 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
     }
     Map<String, KeyScope> byName =
         reports.stream().collect(Collectors.toMap(KeyScope::toString, name -> name));
+    // Examine every version of the summaries in the folders above those reports. `skip(2)` leaves
+    // out the report itself and its recording's folder. For `out/night1/report.json`, the search
+    // covers `out/` and the root of the bucket.
     reports.stream()
         .flatMap(report -> report.withAncestors().stream().skip(2))
         .distinct()

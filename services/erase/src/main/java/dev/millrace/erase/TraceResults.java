@@ -57,8 +57,11 @@ final class TraceResults {
   /// The derivations of versions that are known only by id, and may no longer exist.
   private final Map<VersionId, Derivation> knownById = new HashMap<>();
 
+  // `recordContent` fills these two maps. The first matches by content alone, and the second also
+  // requires the same producing job and input.
   private final Map<ContentTag, Derivation> goneContents = new HashMap<>();
   private final Map<ProducedContent, Derivation> goneResults = new HashMap<>();
+
   private final Map<StoredDataId, Derivation> byStoredData = new HashMap<>();
   private final Map<ProducedContent, TracedVersion> outputs = new HashMap<>();
   private final Map<VersionId, KeyScope> spared = new HashMap<>();
@@ -150,6 +153,8 @@ final class TraceResults {
     return locks.containsKey(id) || spared.containsKey(id);
   }
 
+  /// Records the derivation of a version, unless the version is spared or is already known to be at
+  /// least as closely related.
   void recordDerivation(VersionId id, Derivation derivation) {
     if (!spared.containsKey(id)
         && derivation(id).filter(known -> known.group().within(derivation.group())).isEmpty()) {

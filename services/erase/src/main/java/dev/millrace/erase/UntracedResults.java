@@ -25,6 +25,15 @@ final class UntracedResults {
 
   private UntracedResults() {}
 
+  /// Scans the versions that the erasure's search didn't find, and reports the copies of results in
+  /// users' buckets whose inputs can't be determined. There are two causes:
+  ///
+  /// - The job's record is gone.
+  /// - The job wrote one output per input, and only some inputs are related to the erased files.
+  ///   The copy has no *mark* (the index of its input), so it could be any of the outputs.
+  ///
+  /// In the second case, a copy isn't reported if the search found no relation for an original
+  /// output of that job with the same content, because it can be a copy of that output.
   static List<Remain> find(Catalog catalog, ErasureTrace trace) {
     TraceResults results = trace.results();
     record Output(JobId job, ContentTag content, boolean hasProducer) {}
@@ -45,6 +54,7 @@ final class UntracedResults {
               output.hasProducer
                   && result.get().mark().isEmpty()
                   && results.job(job).filter(traced -> !traced.outputs().isEmpty()).isPresent();
+          // A version has a writer only if the job itself committed it. A copy has none.
           if (JobVersions.writer(it).isPresent()) {
             if (inputIsUnknown) {
               originals.add(output);

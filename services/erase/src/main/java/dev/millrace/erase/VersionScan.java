@@ -32,6 +32,7 @@ record VersionScan(
   private static final Pattern JOB_ID_PREFIX = Pattern.compile("[0-9a-f]{32}(?=/|$)");
 
   /// Streams the versions of all buckets, except for the bucket that holds the catalog's snapshots.
+  /// It borrows the query for master key rotation, which lists every version when given "any key".
   static Stream<StoredVersion> all(Catalog catalog) {
     return Page.<StoredVersion>stream(
             last -> catalog.query(CatalogQuery.VersionsToRewrap.ofAnyKey(last.map(ObjectRef::of))))
@@ -79,6 +80,7 @@ record VersionScan(
     return ErasureHashes.storage(version, keys).toString();
   }
 
+  /// Traces a version that shares its stored data with a version that has already been found.
   private Optional<Derivation> asCopy(StoredVersion version) {
     return Derivation.closest(
             results
@@ -117,6 +119,11 @@ record VersionScan(
         : Optional.empty();
   }
 
+  /// Traces a version that was stored separately, but has the same bytes as a related version. It
+  /// skips empty files, logs, upload parts whose source is recorded, and generated `--rows` inputs.
+  ///
+  /// Equal content is normally only grounds for suspicion. It is sufficient for Millrace's own copy
+  /// of a local file, such as a job input, because nothing else is known about that file.
   private Optional<Derivation> asEqualContent(StoredVersion version) {
     if (version.sizeBytes() == 0
         || version.bucket().equals(BucketName.LOGS)

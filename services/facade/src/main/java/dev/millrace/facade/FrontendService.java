@@ -396,15 +396,24 @@ public final class FrontendService implements Access, AutoCloseable {
     return moves;
   }
 
+  /// Returns whether an access key may become the root key. It may if it already is the root key
+  /// and has this secret, or if the store has no accounts and no buckets yet.
   public boolean mayBecomeRoot(String accessKey, String secretKey) {
     return accounts.mayBecomeRoot(
         accessKey, secretKey, as(Caller.HOME).files().buckets().isEmpty());
   }
 
+  /// Makes an access key the root key of an administrator account, which is created if necessary.
+  ///
+  /// @param signsIn whether the secret also becomes the password of an account that has none
   public AccountOperations.User setRoot(String accessKey, String secretKey, boolean signsIn) {
     return accounts.setRoot(accessKey, secretKey, signsIn);
   }
 
+  /// Stores a node's sign-in settings, and then periodically checks for users who have left, until
+  /// the returned registration is closed.
+  ///
+  /// @param file the sign-in settings from the node's settings file
   public Registration keepSignIn(String node, Map<String, String> file) {
     return accounts.startSignInChecks(node, file, duties);
   }
@@ -449,7 +458,7 @@ public final class FrontendService implements Access, AutoCloseable {
     replaceHomeToken = replace;
   }
 
-  /// See [S3Guard#findBucketsWith].
+  /// Sets a callback that discovers buckets for S3 requests. See [S3Guard#findBucketsWith].
   public void s3FindsBucketsWith(Runnable step) {
     s3.findBucketsWith(step);
   }

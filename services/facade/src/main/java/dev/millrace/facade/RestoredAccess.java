@@ -43,6 +43,7 @@ public final class RestoredAccess {
     if (!hasRecords(newest, RestoredAccounts.KIND) && hasRecords(restored, RestoredAccounts.KIND)) {
       return suspend();
     }
+    // `Access.NONE` marks the kinds that have nothing to do with accounts or access.
     for (Kind<?> kind : kinds) {
       if (kind.access() != Kind.Access.NONE) {
         deleteAll(kind);
@@ -64,6 +65,8 @@ public final class RestoredAccess {
   public Optional<String> suspend() {
     boolean hasAccountsOrLinks =
         hasRecords(restored, RestoredAccounts.KIND) || hasRecords(restored, "link");
+    // Remember the access keys for the operator, and then delete the records that grant access.
+    // Bucket policies and ACLs are disabled below instead, because their Deny statements must stay.
     RevokedKeys.recordAll(restored);
     kinds.stream()
         .filter(kind ->

@@ -93,6 +93,8 @@ public final class FileSearch {
     return new Found(matches, complete ? Optional.empty() : Optional.of(position));
   }
 
+  /// Searches the users' buckets in order, starting with the one that contains `position`. Returns
+  /// whether the search reached the end of the last one. A bucket deleted meanwhile is skipped.
   private boolean walkBuckets() {
     String resumeBucket = position.substring(0, position.indexOf('/') + 1);
     return files.buckets().stream()
@@ -110,6 +112,8 @@ public final class FileSearch {
     String bucket = folder.bucket() + "/";
     String base = scope.isPresent() ? folder.toString() : "";
     ListRequest list = ListRequest.all(folder.bucket(), folder.path());
+    // Resume after `position` if it lies in this folder. A position outside the searched folder,
+    // such as the empty one of a first step, is reset so that it starts with `base`.
     if (position.startsWith(folder.toString())) {
       list =
           list.from(new ListRequest.Cursor(position.substring(bucket.length()), Optional.empty()));

@@ -35,6 +35,10 @@ final class LaterErasures {
 
   /// Calls `work` with a predicate that is true for erased versions. The replay is skipped if there
   /// are no erasures, or if the snapshot already records all of them and none was unfinished.
+  ///
+  /// @param erased the erasures to apply to the snapshot
+  /// @param scratch the folder in which the temporary catalog is created
+  /// @param heartbeat runs periodically while the catalog is loaded, and may throw to cancel
   static void withErasedPredicate(
       Snapshot snapshot,
       BlobIndex index,

@@ -45,7 +45,11 @@ final class RestoredState {
     this.clock = clock;
   }
 
-  /// Applies all the changes, and returns notices for the operator.
+  /// Pauses the store, gives up its backup targets, stops its unfinished jobs, repeats the erasures
+  /// (permanent removals of files) made since the snapshot, and suspends access. Returns notices
+  /// for the operator.
+  ///
+  /// @param restored describes the backup. Storing this record is what pauses the store
   List<String> prepare(BackupRecords.Restored restored, ErasedList erased, MasterKeys keys) {
     List<String> notes = new ArrayList<>();
     records.change(BackupRecords.RESTORED.put(StorePause.KEY, restored));
@@ -78,14 +82,16 @@ final class RestoredState {
     TargetSecrets source = TargetSecrets.decrypt(restored.source(), keys);
     for (BackupRecords.StoredTarget target : new BackupRecords(catalog).targets()) {
       // Mark the restored backup as this target's last success. The snapshot can't contain that
-      // fact, because it was taken before the backup finished.
+      // fact, because it was taken before the backup finished. The target that was restored from
+      // is recognized by its address or, if that has changed, by its recovery key.
       var updatedTarget =
           target.address().equals(restored.source().target())
                   || source.isSameAs(target.sealed(), keys)
               ? target.succeeded(restored.snapshotMillis())
               : target;
       records.change(BackupRecords.TARGETS.put(target.address(), updatedTarget.disowned()));
-      // Forget the expected snapshots, because the original store may have pruned them since.
+      // Forget the expected snapshots, because the original store may have pruned them since. Keep
+      // only the ids of the "held" ones, which another store wrote and which must never be pruned.
       for (StoredDisk disk : new DiskRecords(catalog, clock).disksOf(target.address())) {
         SnapshotIds held = SnapshotIds.NONE.withSnapshotsOfOtherStore(disk.snapshots().held());
         records.change(DiskRecords.put(disk.with(held, disk.lastGoodMillis())));

@@ -13,6 +13,11 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 
 /// Loads the catalog rows of a backup snapshot into a new catalog.
+///
+/// A snapshot lists its rows in *pages*. The *general* pages are loaded first. They cover
+/// everything except file versions, such as accounts, buckets and jobs. The pages of file versions
+/// follow. If the backup is damaged, the readable rows are still loaded, and a bucket whose own row
+/// is lost is replaced by a stand-in named `unnamed-ID`.
 final class SnapshotCatalog {
 
   private SnapshotCatalog() {}

@@ -37,8 +37,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Reads individual files from a snapshot, without needing a store. It omits files that have been
-/// erased since. Not thread-safe.
+/// Reads individual files from a backup snapshot, without needing a store. It omits files that have
+/// been erased (permanently removed) since the snapshot was taken. Not thread-safe.
+///
+/// A snapshot contains the store's catalog rows, in sorted order and divided into *pages*. The
+/// pages in `snapshot.versions()` describe file versions. The pages in `snapshot.general()`
+/// describe everything else, such as accounts and buckets.
 public final class SnapshotFiles implements AutoCloseable {
 
   private final Snapshot snapshot;
@@ -51,6 +55,9 @@ public final class SnapshotFiles implements AutoCloseable {
   private final byte[] frame = new byte[Limits.FRAME_BYTES];
 
   /// Opens the snapshot with this id, or the newest one.
+  ///
+  /// @param scratch a folder for temporary files
+  /// @param heartbeat runs periodically during long reads, and may throw to cancel them
   public SnapshotFiles(
       Repository repository, Optional<String> id, Path scratch, Runnable heartbeat) {
     this.snapshot = repository.snapshots().choose(id);
@@ -233,7 +240,8 @@ public final class SnapshotFiles implements AutoCloseable {
         .toList();
   }
 
-  /// Finds the last page that starts before the prefix, using binary search.
+  /// Finds the last page that starts before the prefix, using binary search. A page without
+  /// readable rows counts as starting later, so damage can only make the scan begin too early.
   private int firstPage(Bucket bucket, String prefix) {
     int low = 0;
     for (int high = snapshot.versions().size(); high - low > 1; ) {
@@ -265,6 +273,8 @@ public final class SnapshotFiles implements AutoCloseable {
         for (Extent extent : manifest.extents()) {
           var cipher = new ChunkCipher(key, extent.chunk(), extent.lengthBytes());
           List<BlobIndex.Selection> found = index.locate(List.of(Ids.ofChunk(extent.chunk())));
+          // `index.read` passes the chunk to the callback, and returns how many chunks it couldn't
+          // read.
           if (found.isEmpty()
               || index.read(packs, found.getFirst(), (_, blob, _) -> decryptTo(cipher, blob, sink))
                   > 0) {

@@ -38,6 +38,10 @@ import java.util.function.Function;
 
 /// Creates a new store from a backup snapshot. The store starts paused, has a new identity, and
 /// nothing in it refers to the old machines. See decision 89.
+///
+/// The restore installs the snapshot's master keys, loads its catalog rows, and reassigns the
+/// volumes (the groups of chunks that hold file data). [RestoredState] then prepares the catalog
+/// for use. Finally, on a single machine, [ChunkRestore] copies the file data to the local disks.
 public final class StoreRestore {
 
   private static final StoragePolicy ONE_COPY = new StoragePolicy.Replicated(1);
@@ -93,6 +97,8 @@ public final class StoreRestore {
               snapshot, new PageReader(index), catalog, done -> progress.report(done, 0)));
       notes.addAll(destination.settings().apply(settings(catalog)));
       config.ids().startAfter(catalog.lastId());
+      // `used` is true if the volume has a referenced chunk. The final argument of each `Volume` is
+      // its epoch, which restarts at 1.
       catalog
           .rows()
           .placeVolumes((old, used) ->
@@ -164,6 +170,7 @@ public final class StoreRestore {
   /// those buckets.
   private void resetClusterPolicies(Catalog catalog) {
     for (Bucket bucket : CatalogQuery.ListBuckets.all(catalog::query).toList()) {
+      // `target(1)` is the number of nodes that the policy asks for when there is only one machine.
       if (bucket.policy().target(1) > 1) {
         catalog.execute(
             new CatalogCommand.SetBucketPolicy(

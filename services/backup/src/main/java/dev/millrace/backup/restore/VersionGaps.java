@@ -40,7 +40,8 @@ final class VersionGaps {
     this.buckets = buckets;
   }
 
-  /// Examines the next page for gaps.
+  /// Examines the next page of rows for gaps. `page.gaps()` contains `i` if rows were lost just
+  /// before row `i`, and `rows.size()` if rows were lost at the end of the page.
   void examine(PageReader.Rows page) {
     List<CatalogRow> rows = page.rows();
     for (int i = 0; i < rows.size(); i++) {
@@ -50,6 +51,9 @@ final class VersionGaps {
     inGap |= page.gaps().contains(rows.size());
   }
 
+  /// Moves on to the next readable row, and records a gap if rows were lost just before it.
+  ///
+  /// @param next the row, or empty if there are no more rows
   private void closeGap(Optional<CatalogRow> next) {
     if (inGap) {
       // Once the limit is reached, extend the last gap instead of adding another.

@@ -54,9 +54,11 @@ final class ChunkCopy {
     this.progress = progress;
   }
 
-  /// Copies the chunks that the rows refer to and that aren't in the index yet.
+  /// Copies the chunks that the catalog rows refer to and that the backup doesn't have yet.
   ///
   /// @param count the number of such chunks
+  /// @param index lists what the backup already has
+  /// @param newIndex receives the new pack files
   /// @return the number of chunks that couldn't be read
   /// @throws MillraceException `CHUNK_GONE` if a chunk has been deleted and freed since the
   ///   snapshot
@@ -82,9 +84,12 @@ final class ChunkCopy {
     }
     worker.packs.add(Ids.ofChunk(chunk), worker.blob, length.getAsInt());
     long bytes = copiedBytes.addAndGet(length.getAsInt());
+    // Estimate the total size from the average size of the chunks copied so far.
     progress.report(bytes, Math.max(bytes, bytes / copied.incrementAndGet() * count));
   }
 
+  /// Reads a chunk into `worker.blob`, retrying after failures. Returns the number of bytes there,
+  /// or empty if the store has lost the chunk.
   private OptionalInt read(ChunkId chunk, Worker worker) {
     for (int attempt = 1; !lostVolumes.contains(chunk.volume()); attempt++) {
       progress.check();
@@ -115,6 +120,8 @@ final class ChunkCopy {
   /// after the snapshot was taken. To find out, this method lists the volume's chunks, starting
   /// after the preceding chunk id.
   private boolean isLost(ChunkId chunk, MillraceException failure, int attempt) {
+    // If the subtraction wraps around, no id precedes this one, and the listing starts at the
+    // beginning of the volume.
     var previousChunk =
         Optional.of(new ChunkId(chunk.volumeNumber(), chunk.local() - 1))
             .filter(it -> it.compareTo(chunk) < 0);

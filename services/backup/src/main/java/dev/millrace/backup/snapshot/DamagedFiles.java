@@ -47,6 +47,7 @@ final class DamagedFiles {
       Map<Long, Bucket> buckets = pages.buckets(snapshot.get());
       for (String page : snapshot.get().versions()) {
         progress.check();
+        // Snapshots share their unchanged pages (lists of catalog rows), so read each page once.
         for (CatalogRow row :
             seenPages.add(page) ? pages.rows(page).rows() : List.<CatalogRow>of()) {
           Bucket bucket = buckets.computeIfAbsent(row.bucketId(), RowImport::standInBucket);

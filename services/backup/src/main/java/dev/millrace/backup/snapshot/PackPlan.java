@@ -44,6 +44,9 @@ record PackPlan(Set<Id128> delete, Set<Id128> repack, long freedBytes) {
 
   /// Creates the plan. A pinned pack is always kept, because a later read may succeed.
   ///
+  /// A pack without needed blobs is deleted. Any other pack is repacked if it wastes too much
+  /// space, if it is damaged, or if it is one of many small packs.
+  ///
   /// @param thorough whether to remove all unneeded data, however much must be rewritten
   static PackPlan of(List<Use> packs, boolean thorough) {
     boolean merge =

@@ -32,6 +32,7 @@ public final class ProblemMessages {
   }
 
   /// Returns a backup file that couldn't be read and that may contain a snapshot's missing parts.
+  /// An empty `snapshot.summary()` means that the snapshot's own file is lost or unreadable.
   static Optional<String> unreadableFile(Repository repository, SnapshotState snapshot) {
     if (snapshot.summary().isEmpty()) {
       return Optional.of(Snapshots.file(snapshot.id()))
@@ -40,6 +41,9 @@ public final class ProblemMessages {
     return snapshot.damaged() ? repository.firstUnreadable() : Optional.empty();
   }
 
+  /// Describes a damaged snapshot. There are three cases: a read error hides whether anything is
+  /// lost, the snapshot's own file is damaged, or some of its parts are missing. In the last case,
+  /// `traced()` is true if the snapshot's lists of parts are intact, so the losses are all known.
   static String damaged(Repository repository, SnapshotState snapshot) {
     Optional<String> unread = unreadableFile(repository, snapshot);
     if (unread.isPresent()) {
@@ -81,6 +85,7 @@ public final class ProblemMessages {
             });
   }
 
+  /// Prefixes `text` with the target's address, in the same way as the target's error messages.
   static String message(Repository repository, String text) {
     return String.valueOf(repository.target().failure(ErrorCode.CORRUPT_DATA, text).getMessage());
   }

@@ -102,6 +102,7 @@ public final class Pruning {
                   .collect(Collectors.toSet()));
       List<SnapshotSummary> kept = all.stream().filter(it -> chosen.contains(it.id())).toList();
       List<SnapshotSummary> removed = all.stream().filter(it -> !chosen.contains(it.id())).toList();
+      // Mark again, so that only the blobs of the kept snapshots count as needed.
       if (!removed.isEmpty()) {
         states = inspection.markNeeded(kept.stream().map(SnapshotSummary::id).toList());
       }
@@ -146,6 +147,7 @@ public final class Pruning {
     repository.target().discardPartial();
     var noUnneededBlobs = new AtomicBoolean(repacking.deletePacksWithoutTable(states, _ -> true));
     boolean hasAllTables = noUnneededBlobs.get();
+    // The callback receives each pack that is kept. A kept pack may still contain unneeded blobs.
     repacking.run(
         plan,
         pack -> {

@@ -33,7 +33,10 @@ final class Repacking {
   private final PackReader reader;
   private final PackWriter chunks;
   private final PackWriter catalog;
+
+  /// The packs whose needed blobs have been copied. They are deleted once the copies are flushed.
   private final List<Pack> moved = new ArrayList<>();
+
   private long deletedBytes;
 
   /// Prepares to repack the target that `inspection` has examined.
@@ -75,6 +78,8 @@ final class Repacking {
     return PackPlan.of(uses, thorough);
   }
 
+  /// Measures how much of a pack is needed. The last argument pins the pack (prevents its deletion)
+  /// if one of its needed blobs can't be read anywhere, or is shared with an unverified pack.
   private PackPlan.Use use(Pack pack) {
     BlobIndex.Selection needed = index.neededBlobsIn(pack);
     return new PackPlan.Use(
@@ -87,7 +92,8 @@ final class Repacking {
             || !inspection.hasVerified(index.packsSharingWith(pack)));
   }
 
-  /// Executes a plan.
+  /// Executes a plan. A pack that should be repacked is kept if one of its needed blobs can't be
+  /// read.
   ///
   /// @param staying receives each existing pack that is kept
   void run(PackPlan plan, Consumer<Pack> staying) {

@@ -13,7 +13,8 @@ import java.util.Optional;
 public record SnapshotState(
     String id, Optional<SnapshotSummary> summary, long absentParts, boolean traced) {
 
-  /// Whether the snapshot has lost parts since it was written.
+  /// Whether the snapshot has lost parts since it was written. `missingChunks()` counts the chunks
+  /// that the store had already lost at the time of the backup, so those aren't damage.
   public boolean damaged() {
     return !traced || absentParts > summary.orElseThrow().missingChunks();
   }

@@ -93,6 +93,7 @@ public final class SnapshotWriter {
     Path checkpoint = scratch.resolve("checkpoint");
     try (TargetInspection inspection =
         TargetInspection.begin(repository, scratch, progress, newIndex::add)) {
+      // Read the erasure log only so that the following check notices if it is unreadable.
       var _ = ErasureLog.find(repository);
       inspection.requireReadable(false);
       newIndex.flush();
@@ -128,6 +129,12 @@ public final class SnapshotWriter {
     return record.map(StoredRecord::revision).orElse(0L);
   }
 
+  /// Writes the catalog rows and chunks that the target lacks, and returns the snapshot that refers
+  /// to them. The caller writes the snapshot's own file.
+  ///
+  /// Each row is stored as a *blob* whose id is derived from its content, so an unchanged row isn't
+  /// stored again. The ids are collected into *pages*, which are blobs too. There are three series
+  /// of pages: for the rows of file versions, for all other ("general") rows, and for the chunks.
   private Snapshot write(
       RowExport rows,
       BlobIndex index,
@@ -185,6 +192,7 @@ public final class SnapshotWriter {
         foreignErasures);
   }
 
+  /// Adds a file version to the snapshot's totals, unless it is in a system bucket.
   private void count(CatalogRow row) {
     if (usersBuckets.contains(row.bucketId())) {
       ListingRow listed = ListingRow.read(row.value());

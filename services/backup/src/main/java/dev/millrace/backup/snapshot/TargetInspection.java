@@ -41,7 +41,10 @@ final class TargetInspection implements AutoCloseable {
   private final TaskProgress progress;
   private final BlobIndex index;
   private final PackReader reader;
+
+  /// The damage that the last task recorded, or empty if its note exists but can't be read.
   private final Optional<DamageNote> previousNote;
+
   private final Set<Id128> verified = new HashSet<>();
   private final Set<Id128> lostBlobs = new HashSet<>();
   private final List<Pack> missingPacks = new ArrayList<>();
@@ -172,11 +175,15 @@ final class TargetInspection implements AutoCloseable {
       boolean allPagesRead = snapshot.isPresent();
       for (String page : snapshot.map(Snapshot::pages).orElse(List.of())) {
         progress.check();
+        // Snapshots share pages. `markNeeded` returns false if the page is already marked, and the
+        // earlier findings in `absentOfPage` and `lostPages` are then reused. Its second argument
+        // is true for a page or a catalog row, and false for a chunk.
         if (index.markNeeded(Id128.parse(page), true)) {
           Optional<List<Id128>> blobs = pages.ids(page);
           blobs.ifPresentOrElse(
               all -> all.forEach(blob -> index.markNeeded(blob, !chunkPages.contains(page))),
               () -> lostPages.add(page));
+          // A page that can't be read counts as one missing part, because its blobs are unknown.
           List<Id128> lost =
               blobs
                   .map(all -> all.stream().filter(blob -> !index.has(blob)).toList())

@@ -90,6 +90,8 @@ public final class TargetRepair {
     }
   }
 
+  /// Rewrites each recoverable pack that has a damaged copy, lacks its second copy, or is encrypted
+  /// with a replaced key. A pack needs a second copy if it holds catalog blobs.
   private void repairPacks(BlobIndex index, boolean keyWasReplaced) {
     try (var pool = WorkerPool.withShortQueue(() -> new PackReader(repository))) {
       index

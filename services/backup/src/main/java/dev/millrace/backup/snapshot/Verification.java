@@ -40,7 +40,8 @@ public final class Verification {
   /// @param percent the percentage of packs to read, chosen at random
   public BackupReport run(int percent, Path scratch) {
     // Choose evenly spaced packs from a random start, so that the percentage is exact and every
-    // pack has the same chance.
+    // pack has the same chance. Each pack adds `percent` to a credit, and is chosen when the credit
+    // reaches 100. With 25 percent, for example, every fourth pack is chosen.
     var credit = new AtomicInteger(new SecureRandom().nextInt(100));
     return run(
         _ -> credit.updateAndGet(before -> before % 100 + percent) >= 100,
@@ -86,12 +87,17 @@ public final class Verification {
   public BackupReport readSlices(int from, int to, Path scratch) {
     Predicate<Id128> chosen =
         pack -> {
+          // Scale the first 64 bits of the pack's random id to a number from 0 to SLICES - 1.
           long slice = Math.unsignedMultiplyHigh(pack.high(), VerificationProgress.SLICES);
           return slice >= from && slice < to;
         };
     return run(chosen, (double) (to - from) / VerificationProgress.SLICES, true, scratch);
   }
 
+  /// Reads the metadata files and the chosen packs, and checks every snapshot for missing parts.
+  ///
+  /// @param share the expected fraction of packs that are chosen, for progress reports
+  /// @param onlyNew whether to report damage only if some of it wasn't recorded by an earlier task
   private BackupReport run(Predicate<Id128> chosen, double share, boolean onlyNew, Path scratch) {
     List<String> ids = repository.snapshots().ids();
     Optional<String> missing = ProblemMessages.missing(repository, knownSnapshots.expected(), ids);
@@ -104,6 +110,7 @@ public final class Verification {
         TargetInspection.documents(ids)
             .forEach(document -> {
               progress.check();
+              // This reads both copies, and records any damage in `repository.damage()`.
               var _ = repository.needsRepair(document);
             });
       }

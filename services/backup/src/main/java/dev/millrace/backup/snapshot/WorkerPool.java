@@ -30,7 +30,10 @@ public final class WorkerPool<S> implements AutoCloseable {
   private final ExecutorService threads =
       Executors.newFixedThreadPool(
           THREADS, Thread.ofPlatform().daemon().name("millrace-backup-", 0).factory());
+
+  /// Has `limit` permits. Each work item holds one from its submission until it has finished.
   private final Semaphore free;
+
   private final int limit;
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private volatile boolean closed;
@@ -56,7 +59,7 @@ public final class WorkerPool<S> implements AutoCloseable {
     rethrow();
     if (!free.tryAcquire()) {
       // Wait until half the queue is free. Waiting for a single slot would wake this thread for
-      // every item.
+      // every item. Then keep one permit for this item, and return the others.
       free.acquireUninterruptibly(limit / 2);
       free.release(limit / 2 - 1);
     }

@@ -111,6 +111,8 @@ final class FolderTarget implements BackupTarget {
     return done;
   }
 
+  /// Returns whether the folder has either copy of the target's marker file. Without this check, a
+  /// write could fill the empty mount point of a disk that isn't mounted.
   private boolean isMarked() {
     return Files.exists(root.resolve(MARKER)) || Files.exists(root.resolve(COPIES + MARKER));
   }

@@ -68,9 +68,12 @@ record S3Inventory(S3Folder folder) {
     Set<Bytes> entries =
         folder.send(() -> folder.client().send(request, it -> read(it, last.get().sizeBytes())));
     Predicate<ListedVersion> listed = it -> entries.contains(entry(it));
+    // `last` is the newest inventory written by the requested time. If it is also the newest of
+    // all, timestamps are used as well, to include the changes made after it, such as a prune.
+    //
     // If a newer inventory exists, a later backup has extended the locks. That changed the
     // timestamps of the files that a prune had written, but not of the files that it had deleted.
-    // Timestamps would then give an inconsistent state, so use only the inventory.
+    // Timestamps would show the deletions without the replacements, so use only the inventory.
     return last.get().equals(all.getFirst()) ? byTime.or(listed) : listed;
   }
 
@@ -100,6 +103,7 @@ record S3Inventory(S3Folder folder) {
     return Bytes.copyOf(entry);
   }
 
+  /// Returns a version's inventory entry: a truncated hash of its file name and version id.
   private Bytes entry(ListedVersion version) {
     byte[] name = (folder.file(version) + "\n" + version.id()).getBytes(UTF_8);
     return Bytes.copyOf(Hasher.digest("SHA-256").finish(name), 0, ENTRY_BYTES);

@@ -94,6 +94,7 @@ record S3Locks(S3Folder folder, Clock clock) {
     if (hasInventory) {
       inventory.write(FILE_PREFIXES);
     }
+    // The call in this condition extends the locks, and returns true if that changed a timestamp.
     if (setting.period.isPresent() && renew(setting.period.get(), check) && !hasInventory) {
       inventory.write(FILE_PREFIXES);
       return Optional.of(
@@ -135,8 +136,12 @@ record S3Locks(S3Folder folder, Clock clock) {
                 .response(Request.get(folder.path(EXPIRY_FILE), Map.of()))
                 .body()
                 .equals(expiryContent);
+    // If the last run used the same expiry time, the files older than its `EXPIRY_FILE` are already
+    // locked long enough. Otherwise, every file needs an extension.
     long extendedBeforeMillis =
         expiryUnchanged ? expiryFile.get().modifiedMillis() : Long.MIN_VALUE;
+    // Extend the locks. Remember the oldest file that received the wanted expiry time, and list it
+    // again below to see whether the server changed its timestamp.
     Optional<ListedVersion> oldestExtended =
         FILE_PREFIXES.stream()
             .flatMap(start -> folder.listing(start).entries())
@@ -156,6 +161,7 @@ record S3Locks(S3Folder folder, Clock clock) {
         .isPresent();
   }
 
+  /// Returns the content of `EXPIRY_FILE`.
   private static Bytes note(long untilMillis) {
     return Bytes.copyOf((XmlWriter.time(untilMillis) + "\n").getBytes(UTF_8));
   }

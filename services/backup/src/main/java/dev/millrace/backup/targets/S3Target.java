@@ -45,6 +45,8 @@ import org.jspecify.annotations.Nullable;
 final class S3Target implements BackupTarget {
 
   private static final Pattern RANGE = Pattern.compile("bytes (\\d{1,18})-\\d+/(\\d{1,18})");
+
+  /// The value of `asOfMillis` when the target shows the present, rather than an earlier time.
   private static final long CURRENT_STATE = Long.MAX_VALUE;
 
   private final S3Address address;
@@ -196,6 +198,9 @@ final class S3Target implements BackupTarget {
       Matcher range = RANGE.matcher(reply.header("content-range"));
       String whole = reply.header("content-length");
       boolean isPartial = range.matches();
+      // A partial response (`Content-Range: bytes FIRST-LAST/SIZE`) must start at `offset`. A
+      // server may instead ignore the range and send the whole file. That response must have no
+      // `Content-Range`, and must have an ETag and a length, as an S3 object does.
       if (isPartial
           ? Long.parseLong(range.group(1)) != offset
           : !reply.header("content-range").isEmpty()
