@@ -116,27 +116,27 @@ final class FileAuditFilter {
   static FileAuditFilter of(String file, AuditLog log, UncheckedVersionLookup versions) {
     var auditFilter = new FileAuditFilter(file, versions);
     Stream.of(file, auditFilter.folder).distinct().forEach(auditFilter.otherNames::follow);
-    Deque<String> derivations = new ArrayDeque<>();
+    Deque<String> cursorsToReread = new ArrayDeque<>();
     List<AuditLog.Part> newest = log.partsAfter(log.startCursor());
     List<AuditLog.Part> parts = newest;
-    entries(newest).forEach(auditFilter::followBack);
+    copyAndJobEntries(newest).forEach(auditFilter::followBack);
     while (!parts.isEmpty()) {
       String cursor = parts.getLast().cursor();
       parts = log.partsAfter(cursor);
-      List<AuditEntry> found = entries(parts);
+      List<AuditEntry> found = copyAndJobEntries(parts);
       found.forEach(auditFilter::followBack);
       if (!found.isEmpty()) {
-        derivations.push(cursor);
+        cursorsToReread.push(cursor);
       }
     }
-    derivations.forEach(
-        cursor -> entries(log.partsAfter(cursor)).reversed().forEach(auditFilter::followForward));
-    entries(newest).reversed().forEach(auditFilter::followForward);
+    cursorsToReread.forEach(
+        cursor -> copyAndJobEntries(log.partsAfter(cursor)).reversed().forEach(auditFilter::followForward));
+    copyAndJobEntries(newest).reversed().forEach(auditFilter::followForward);
     return auditFilter;
   }
 
   /// Returns the entries for copies and jobs, newest first.
-  private static List<AuditEntry> entries(List<AuditLog.Part> parts) {
+  private static List<AuditEntry> copyAndJobEntries(List<AuditLog.Part> parts) {
     return parts.stream()
         .flatMap(part -> part.entries().stream())
         .filter(it -> it.target().isPresent() || it.action().equals(Event.RUN))
@@ -194,13 +194,13 @@ final class FileAuditFilter {
   /// Traces the outputs of a job that read the traced data. If the catalog can tell which outputs
   /// derive from that data, only those are traced. Otherwise the job's whole output is.
   private void followJob(String job, AuditEntry entry, Name target, Alias alias) {
-    Optional<List<String>> own =
+    Optional<List<String>> derivedOutputs =
         jobOutputs.derivedFrom(JobId.parse(job), Set.copyOf(sourcesIn(entry)));
-    if (own.isEmpty()) {
+    if (derivedOutputs.isEmpty()) {
       derivedOutputsByJob.remove(job);
       noteOutput(job, target, alias);
     } else if (!jobs.contains(job) || derivedOutputsByJob.containsKey(job)) {
-      for (String path : own.get()) {
+      for (String path : derivedOutputs.get()) {
         var name = new Name(target.path + "/" + path, Optional.empty());
         derivedOutputsByJob.computeIfAbsent(job, _ -> new HashSet<>()).add(name.path);
         noteOutput(job, name, alias);
@@ -322,10 +322,10 @@ final class FileAuditFilter {
   /// Whether an entry is the download of a job output that derives only from inputs other than the
   /// traced file.
   private boolean readsOtherOutput(String job, AuditEntry entry) {
-    Set<String> own = derivedOutputsByJob.get(job);
-    return own != null
+    Set<String> derivedOutputs = derivedOutputsByJob.get(job);
+    return derivedOutputs != null
         && entry.job().isPresent()
-        && withFolders(Name.of(entry.subject()).path).noneMatch(own::contains);
+        && withFolders(Name.of(entry.subject()).path).noneMatch(derivedOutputs::contains);
   }
 
   private Optional<String> viaNameOrFolder(String name, AuditEntry entry) {
