@@ -74,6 +74,9 @@ final class DeltaActions {
     }
   }
 
+  /// Reads the fields of a `protocol` or `metaData` action, and returns whether Millrace supports
+  /// them all. It calls itself for the nested `configuration` object, in which the column mapping
+  /// mode must be `none` or empty.
   private static boolean isSupported(JsonParser json) throws IOException {
     boolean all = true;
     for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
@@ -100,6 +103,8 @@ final class DeltaActions {
     return all;
   }
 
+  /// Reads an `add`, `remove` or `sidecar` action. A sidecar's name is collected in `sidecars`, and
+  /// a data file is passed to `files` together with its state after the action.
   private void readFile(String action, JsonParser json) throws IOException {
     String path = "";
     State added = State.LIVE;

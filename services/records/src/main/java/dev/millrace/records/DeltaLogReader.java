@@ -82,7 +82,8 @@ public final class DeltaLogReader {
             .map(_ -> bytes.toByteArray());
   }
 
-  /// Converts a checkpoint to JSON in a sandboxed query, whose result later lookups reuse.
+  /// Converts a Parquet checkpoint to JSON lines, in the form of a commit. The conversion runs as a
+  /// sandboxed SQL job, whose result later lookups reuse. Returns empty if the job has no output.
   private Optional<StoredVersion> convert(StoredVersion checkpoint) {
     Jobs jobs = backend.jobs();
     var query =

@@ -65,6 +65,8 @@ public record DeltaTables(
   /// A log that has been cleaned up can't prove that a subfolder was never used, so files in such a
   /// subfolder are `UNKNOWN`.
   public Map<String, State> states(Collection<String> keys) {
+    // Any folder above a key may be the root of a table, so try them all. An inner folder sorts
+    // after the folders above it, so its result overwrites theirs.
     Map<String, Set<String>> byRoot = new TreeMap<>();
     for (String key : keys) {
       if (key.endsWith(".parquet") && !DeltaNames.isInternal(key)) {
@@ -77,6 +79,8 @@ public record DeltaTables(
     return states;
   }
 
+  /// Looks keys up in the log of the table in the folder `root`. Returns an empty map if that
+  /// folder has no log.
   private Map<String, State> states(String root, Set<String> keys) {
     List<Listed> log =
         versions
@@ -86,6 +90,9 @@ public record DeltaTables(
     if (log.isEmpty()) {
       return Map.of();
     }
+    // The segment is the log files that make up the table's newest version: all commits, or a
+    // checkpoint and the commits after it. It is empty if one of them is missing. The commits that
+    // do exist are then replayed, and `refusal` is `UNKNOWN` unless they give another reason.
     Optional<DeltaSegment<Listed>> segment = DeltaSegment.of(root, log, DeltaTables::key);
     Map<String, State> statesByKey = new HashMap<>();
     Set<String> usedFolders = new HashSet<>();
@@ -115,6 +122,7 @@ public record DeltaTables(
       } else if (refusal.equals(Optional.of(State.UNREADABLE))) {
         statesByKey.put(key, State.UNREADABLE);
       } else if (segment.filter(DeltaSegment::wholeHistory).isEmpty()) {
+        // The replay didn't mention the file's subfolder, but a missing commit may have used it.
         statesByKey.put(key, State.UNKNOWN);
       }
     }
@@ -124,7 +132,7 @@ public record DeltaTables(
   /// Replays a log backwards from its newest file. It stops once it has found an action for every
   /// key, and both of the table's settings (its protocol and its metadata).
   ///
-  /// @param states receives the newest action for each key
+  /// @param states receives the state of each key, according to the newest action for it
   /// @param mentioned receives the key of every data file in the actions that were read
   /// @return the reason why the table can't be read, if there is one
   private Optional<State> replay(
@@ -167,6 +175,8 @@ public record DeltaTables(
     return supported.containsValue(false) ? Optional.of(State.UNSUPPORTED) : Optional.empty();
   }
 
+  /// Reads a sidecar, which is a file that holds part of a checkpoint's actions. Returns false if
+  /// it can't be read.
   private boolean readSidecar(String root, String name, BiConsumer<String, State> actions) {
     return name.endsWith(".parquet")
         && Failures.emptyOn(

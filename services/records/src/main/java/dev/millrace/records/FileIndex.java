@@ -45,7 +45,8 @@ public record FileIndex<T extends Record>(
   /// An index entry, which points to a record by its key.
   public record Entry(String key) {}
 
-  /// Returns the term that matches exactly this name.
+  /// Returns the term that matches exactly this name. Searches are by prefix, so the term ends with
+  /// NUL to keep a search for `lab/a` from finding `lab/ab`.
   public static String term(KeyScope name) {
     return name + "\0";
   }
@@ -90,7 +91,8 @@ public record FileIndex<T extends Record>(
     return terms.apply(value).stream().map(term -> term + hash);
   }
 
-  /// Finds the records that have a term starting with one of these prefixes.
+  /// Finds the records that have a term starting with one of these prefixes. It builds the index
+  /// first if necessary, and reads all records if the index can't be built.
   public List<Row<T>> find(List<String> prefixes) {
     if (!records.any(kind, "")) {
       return List.of();

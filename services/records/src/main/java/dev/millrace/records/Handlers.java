@@ -26,8 +26,9 @@ import java.util.function.BiFunction;
 /// Maps each API operation to its handler, and checks an operation's required permission before
 /// calling the handler. Thread-safe.
 public final class Handlers {
-  /// The operations that a restricted token may call. The file commands need them, and each of them
-  /// checks the caller's grants.
+  /// The operations that a restricted token may call. A token is restricted if a limit or a policy
+  /// gives it fewer permissions than its account has. The file commands need these operations, and
+  /// each of them checks the caller's grants.
   private static final Set<Operation<?, ?>> ALLOWED_FOR_RESTRICTED_TOKENS =
       Set.of(
           AccountOperations.ME,

@@ -85,6 +85,7 @@ public final class Suspensions {
     return records.list(KIND, "", Optional.empty(), Limits.PAGE_ENTRIES).entries();
   }
 
+  /// Whether the suspended record still exists, and hasn't been written since its suspension.
   private boolean isUnchanged(Row<Suspension> row) {
     RecordChange change = restoreChange(row);
     return catalog

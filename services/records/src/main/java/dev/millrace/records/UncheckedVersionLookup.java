@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Looks up file versions without checking permissions. A missing bucket or key simply has no
-/// versions. Thread-safe.
+/// versions. A *scope* is a single key, or all keys under a folder. Thread-safe.
 public record UncheckedVersionLookup(Catalog catalog) {
   /// The size of the first page of a listing. It is small because most keys have few versions, and
   /// the rest of a page would belong to other keys.
@@ -60,7 +60,8 @@ public record UncheckedVersionLookup(Catalog catalog) {
     return list(scope, false, Optional.empty());
   }
 
-  /// Whether a scope contains no files, not even deleted ones. Folder markers don't count.
+  /// Whether a scope contains no files, not even deleted ones. Folder markers (empty objects whose
+  /// keys end in `/`) don't count.
   public boolean isVacant(KeyScope scope) {
     return list(scope, true, Optional.empty())
         .allMatch(it -> it.key().value().endsWith("/") && it.sizeBytes() == 0);

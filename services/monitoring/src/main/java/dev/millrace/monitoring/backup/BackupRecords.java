@@ -31,6 +31,8 @@ public final class BackupRecords {
   /// @param owner the owner id that this store expects to find in the marker that is stored in the
   ///   target. It is empty in a restored store, until that store takes over the target
   /// @param attemptMillis when the last backup to this target started
+  /// @param lastGoodMillis the time of the last complete snapshot; empty if there is none
+  /// @param failure the message of the last recorded failure, which a successful backup clears
   /// @param cleanMillis data that was deleted from the store before this time is no longer in the
   ///   target
   /// @param errorInfo the code and details of `failure`, stored from data format 13 on
@@ -126,6 +128,8 @@ public final class BackupRecords {
           why.flatMap(ErrorMessage::info));
     }
 
+    /// Returns this target as a restored store records it: without an owner, and with a failure
+    /// that tells the administrator to take the target over from the original store or remove it.
     public StoredTarget disowned() {
       return new StoredTarget(
           sealed,
@@ -138,6 +142,8 @@ public final class BackupRecords {
           cleanMillis);
     }
 
+    /// Returns this target with the `lastGoodMillis` and `cleanMillis` that [DiskRecords] has
+    /// computed from the target's disks.
     StoredTarget withDisks(Optional<Long> goodMillis, long allCleanMillis) {
       return new StoredTarget(
           sealed,
@@ -200,8 +206,11 @@ public final class BackupRecords {
 
   public static final Kind<Hold> HOLD =
       new Kind<>(GarbageHold.KIND, Hold.class, Kind.Access.GRANTS);
+
+  /// The most recent backup tasks that have ended, keyed by task id.
   public static final Kind<BackupTask> ENDED =
       new Kind<>("backup-ended", BackupTask.class, Kind.Access.NONE);
+
   public static final Kind<Restored> RESTORED =
       new Kind<>(StorePause.KIND, Restored.class, Kind.Access.NONE);
 

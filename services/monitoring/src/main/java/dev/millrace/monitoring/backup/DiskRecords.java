@@ -79,6 +79,9 @@ public final class DiskRecords {
     return findOrInitial(disksOf(address), targets.target(address), name);
   }
 
+  /// Finds a disk among the target's `disks`, or creates its initial record. The first disk to be
+  /// recorded inherits the times in the target's record, which may be older than disk records. A
+  /// further disk starts with no good backup, and may hold any deleted data (`cleanMillis` is 0).
   private StoredDisk findOrInitial(
       List<StoredDisk> disks, BackupRecords.StoredTarget target, String name) {
     return disks.stream()

@@ -44,7 +44,7 @@ public record SnapshotIds(
   ///
   /// @param listed the snapshots that appear in the disk's listing
   /// @param read the snapshots that were read
-  /// @param foundDamaged the snapshots with missing parts
+  /// @param foundDamaged the snapshots with missing parts, which replace the `damaged` list
   public SnapshotIds afterInspection(
       List<String> listed, List<String> read, List<String> foundDamaged) {
     return new SnapshotIds(
@@ -55,7 +55,8 @@ public record SnapshotIds(
         held);
   }
 
-  /// Returns the state after a listing from which these snapshots were missing.
+  /// Returns the state after a listing from which these snapshots were missing. The `missing` list
+  /// is replaced by the ids that are in both `ids` and `expected`.
   public SnapshotIds withMissing(List<String> ids) {
     return new SnapshotIds(
         expected, unsettled, minus(expected, minus(expected, ids)), damaged, held);

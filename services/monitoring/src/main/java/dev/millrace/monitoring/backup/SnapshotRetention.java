@@ -98,6 +98,8 @@ public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
     return kept;
   }
 
+  /// Returns the best snapshot from each of the newest `count` periods that have one. For example,
+  /// `DAYS` and 7 give up to seven snapshots, each from a different day.
   private static Collection<SnapshotSummary> bestOfPeriods(
       List<SnapshotSummary> snapshots, ChronoUnit unit, int count) {
     Map<Long, SnapshotSummary> best = new HashMap<>();
@@ -115,6 +117,10 @@ public record SnapshotRetention(Map<ChronoUnit, Integer> counts) {
 
   /// Returns the latest time by which a snapshot taken at `millis` will be pruned, provided that
   /// every scheduled backup succeeds from then on.
+  ///
+  /// A rule that keeps N periods releases the snapshot once N later periods have a snapshot. That
+  /// takes both N periods and N backups: with daily backups, `48h` keeps a snapshot for 48 days.
+  /// The result takes the slowest rule (at least one day), and adds the wait for the next backup.
   ///
   /// @param period the time between two scheduled backups
   long prunedByMillis(long millis, Duration period) {

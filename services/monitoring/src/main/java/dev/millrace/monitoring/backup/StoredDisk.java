@@ -72,6 +72,10 @@ public record StoredDisk(
 
   /// Returns whether files that the store has erased may still be restorable from this disk's
   /// snapshots.
+  ///
+  /// That is possible only if something has been erased and the disk has a snapshot. If the disk's
+  /// `erasures` fingerprint is known, the answer is whether it differs from that of the store's
+  /// list. Otherwise it is whether anything was erased at or after the disk's last good backup.
   public boolean mayHoldErasedFiles(ErasedList erased) {
     return !erased.isEmpty()
         && (lastGoodMillis.isPresent() || !snapshots.expected().isEmpty())

@@ -24,7 +24,9 @@ public record VerificationProgress(long beganMillis, int slice, Optional<Long> d
     return new VerificationProgress(nowMillis, 0, Optional.of(nowMillis));
   }
 
-  /// Returns the exclusive end of the slices that must be read before the next backup.
+  /// Returns the exclusive end of the slices that must be read before the next backup. For example,
+  /// 14 days into a round with daily backups, the first 15/30 of the slices are due. At least one
+  /// more slice is always due.
   ///
   /// @param period the time until that backup
   public int endOfDueSlices(long nowMillis, Duration period) {

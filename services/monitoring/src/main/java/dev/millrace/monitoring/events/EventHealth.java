@@ -38,7 +38,8 @@ public record EventHealth(Catalog catalog) {
     return alerts;
   }
 
-  /// Returns all targets, including removed ones that a bucket still refers to.
+  /// Returns all targets, including removed ones that a bucket still refers to. The `server` of a
+  /// removed target is the empty string.
   List<EventTarget> targets() {
     var records = new Records(catalog);
     Map<String, List<Subscription>> subscriptionsByTarget =
@@ -67,6 +68,8 @@ public record EventHealth(Catalog catalog) {
           feed.cursor(subscription.feedSubscriberName())
               .map(cursor -> feed.head() - cursor.value())
               .orElse(0L);
+      // A bucket's change feed keeps only its newest `CAPACITY` entries. If the subscription is
+      // further behind, the excess is lost, although the sender hasn't added it to `lost` yet.
       waiting += Math.min(behind, FeedEntry.CAPACITY);
       lost += subscription.lost() + Math.max(0, behind - FeedEntry.CAPACITY);
     }
@@ -82,6 +85,8 @@ public record EventHealth(Catalog catalog) {
             : subscriptions.stream().flatMap(it -> it.failure().stream()).findFirst());
   }
 
+  /// Reports failing deliveries or a backlog. While deliveries succeed and the backlog is less than
+  /// half of a feed's capacity, the problem is only a *reminder*, which raises no alert.
   private static Optional<Problem> backlogProblem(EventTarget target) {
     String what =
         "event target %s has a backlog of %s (each bucket keeps %s changes)"

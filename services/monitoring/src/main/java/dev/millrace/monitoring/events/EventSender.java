@@ -97,6 +97,9 @@ public final class EventSender {
     return outcome;
   }
 
+  /// Sends the next page of a subscription's events. If the feed was full and has dropped entries
+  /// unsent, these are first counted as lost. A deleted bucket's subscription is removed once it
+  /// has nothing left to send and no unacknowledged loss.
   private Outcome sendPage(Row<Subscription> row) {
     Subscription subscription = row.value();
     var feed = new Feed(catalog, subscription.bucket());

@@ -103,6 +103,8 @@ public final class StoredBucketEvents implements BucketEvents {
     feed.stopIfUnused();
   }
 
+  /// Returns the change that saves a subscription. An existing subscription keeps its count of lost
+  /// events and its last delivery error.
   private RecordChange store(Subscription next) {
     return records
         .get(Subscription.KIND, next.key())

@@ -85,6 +85,9 @@ public final class TargetAdmin {
         >= MAX_TARGETS) {
       throw invalid(name, "the limit of " + MAX_TARGETS + " targets has been reached: remove one");
     }
+    // A token that contains a space is taken as a whole `Authorization` header, such as `Basic …`.
+    // The last argument says whether buckets that use a MinIO ARN get MinIO's event format. An
+    // existing target keeps that setting, and a new one has it from data format 10 (`MOVES`) on.
     var target =
         new StoredTarget(
             url.getScheme() + "://" + url.getAuthority(),

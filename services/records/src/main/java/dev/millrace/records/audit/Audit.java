@@ -159,6 +159,8 @@ public final class Audit implements AutoCloseable {
         new Action(caller.name(), caller.address(), event), clock.currentMillis(), 1);
   }
 
+  /// Buffers an entry, and starts the background writer on first use. If the buffer is full and has
+  /// no identical entry to merge with, the entry is only counted, under `entries-lost`.
   private synchronized void add(RepeatedAction repeatedAction) {
     Action action =
         (buffered.size() < MAX_BUFFERED_ENTRIES || buffered.containsKey(repeatedAction.action))
@@ -201,7 +203,8 @@ public final class Audit implements AutoCloseable {
     return entries;
   }
 
-  /// Removes as many entries from `entries` as fit into one catalog command, and writes them.
+  /// Removes as many entries from `entries` as fit into one catalog command, and writes them. If
+  /// the write fails, they and all remaining entries go back into the buffer.
   private void write(Deque<RepeatedAction> entries) {
     List<RepeatedAction> taken = new ArrayList<>();
     List<RecordChange> batches = new ArrayList<>();
@@ -233,6 +236,8 @@ public final class Audit implements AutoCloseable {
   /// time of a short command.
   private RecordChange batch(List<RepeatedAction> entries) {
     long newest = entries.stream().mapToLong(RepeatedAction::firstMillis).max().orElseThrow();
+    // The id makes the key unique. Its bits are inverted so that batches with the same time also
+    // sort newest first.
     Id128 id = ids.timeOrdered();
     return RecordChange.put(
         BATCHES.name(),

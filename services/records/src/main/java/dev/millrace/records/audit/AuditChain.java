@@ -76,8 +76,9 @@ public final class AuditChain {
   /// @return the number of entries appended
   public long extend() {
     long entries = 0;
-    // Batches can be listed only newest first, so stack the page cursors and work back from the
-    // last page.
+    // Batches can be listed only newest first, but must be appended oldest first. Page forward,
+    // pushing each page's cursor on a stack, until the last (oldest) page is reached. Appending a
+    // page deletes its batches, so the page of the previous cursor then becomes the last one.
     Deque<Optional<String>> cursors = new ArrayDeque<>(List.of(Optional.empty()));
     while (!cursors.isEmpty()) {
       entries +=

@@ -25,6 +25,7 @@ public final class AuditExpiry {
       new Kind<>("audit-rule", AuditRule.class, Kind.Access.NONE)
           .sinceFormat(FeatureFormat.INDEXES);
 
+  /// The caller under which automatic deletions are logged. It doesn't count as signed in.
   private static final Caller BY_RULE = new Caller("", "(rule)", Role.USER, false, List.of(), "");
 
   private final Records records;
@@ -75,6 +76,7 @@ public final class AuditExpiry {
   private Pruned prune(Caller caller, long beforeMillis) {
     audit.flush();
     long count = deleteBatches(beforeMillis) + chain.deleteBefore(beforeMillis);
+    // Always log a user's request, but log a run of the retention rule only if it deleted entries.
     if (count > 0 || caller.signedIn()) {
       records.change(
           audit.entryAsChange(

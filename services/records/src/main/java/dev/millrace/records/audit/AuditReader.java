@@ -54,6 +54,9 @@ public final class AuditReader {
         page.next());
   }
 
+  /// Returns one page of matching entries. The log is read in *parts*, each of which is a group of
+  /// entries that are stored together. A cursor can point only between parts, so a page may exceed
+  /// the requested limit. A page may also be empty and yet have a cursor for the next one.
   private AuditPage read(ReadAudit request) {
     int limit =
         request.limit() > 0 ? Math.min(request.limit(), Limits.PAGE_ENTRIES) : Limits.PAGE_ENTRIES;

@@ -8,9 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Finds audit log entries whose times are known, without reading the whole log. The blocks are
-/// only roughly in time order, so it does a binary search of the chain and then scans in both
-/// directions. An instance serves one request, and isn't thread-safe.
+/// Finds audit log entries whose times are known, without reading the whole log. The log is a hash
+/// chain of numbered blocks, each with several entries. The blocks are only roughly in time order,
+/// so this class does a binary search of the chain and then scans in both directions. An instance
+/// serves one request, and isn't thread-safe.
 public final class AuditSearch {
   /// How far the clock of a gateway may be from that of the catalog.
   private static final long MARGIN_MILLIS = 60_000;
@@ -29,6 +30,7 @@ public final class AuditSearch {
   public AuditSearch(Records records, Audit audit, long latestMillis) {
     this.records = records;
     var chain = new AuditChain(records);
+    // The wanted entries may be too recent to be in the chain, so append the pending ones first.
     if (latestMillis + MARGIN_MILLIS > chain.ends().value().newestMillis()) {
       audit.flush();
       var _ = chain.tryToExtend();

@@ -21,6 +21,8 @@ import java.util.regex.Pattern;
 /// rewritten. Not thread-safe.
 final class ChainCheck {
   private static final int MAX_PROBLEMS = 100;
+
+  /// Matches `NUMBER:HASH`, or `0:`, which is the head of an empty chain.
   private static final Pattern HEAD = Pattern.compile("(\\d{1,18}):([0-9a-f]{64})|0:");
 
   private final Records records;
@@ -50,6 +52,8 @@ final class ChainCheck {
   Verification run() {
     records.requireFormat(FeatureFormat.INDEXES);
     extend();
+    // Block keys sort newest first, so a smaller key is a later block. `ends` records the numbers
+    // of the chain's last block and of its newest deleted one. No block may lie outside that range.
     Optional<String> newest = records.keyAfter(Block.KIND, "");
     AuditChain.Ends ends = chain.ends().value();
     if (newest.filter(key -> key.compareTo(Block.keyOf(ends.last())) < 0).isPresent()) {
@@ -91,8 +95,8 @@ final class ChainCheck {
     }
   }
 
-  /// Checks all blocks, and returns the number of the newest deleted block, which may grow during
-  /// the walk.
+  /// Checks each block against the hash that the next newer block records for it. Returns the
+  /// number of the newest deleted block, which may grow if old entries are pruned during the walk.
   private long walk(AuditChain.Ends ends) {
     Optional<String> expected = Optional.of(ends.hash());
     for (long number = ends.last();
@@ -111,6 +115,7 @@ final class ChainCheck {
     return ends.deleted();
   }
 
+  /// Returns empty if the block is missing or can't be parsed, which `Records` reports as `BUG`.
   private Optional<Block> read(long number) {
     return Failures.emptyOn(ErrorCode.BUG, () -> records.get(Block.KIND, Block.keyOf(number)))
         .flatMap(row -> row.map(Row::value));

@@ -10,6 +10,13 @@ import java.util.List;
 import java.util.Optional;
 
 /// An action to be audited. The fields correspond to those of an audit log entry.
+///
+/// @param action what was done, such as `download`
+/// @param subject what it was done to, as text for the reader of the log. A subject longer than
+///   `SUBJECT_CHARS` is cut to a sixth of that limit
+/// @param sources the files that a copy, restore, move or job took its data from
+/// @param target where that data went
+/// @param job the job that was started, or that created the downloaded file
 public record Event(
     String action,
     String subject,

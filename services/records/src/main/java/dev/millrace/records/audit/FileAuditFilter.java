@@ -65,6 +65,7 @@ final class FileAuditFilter {
   /// @param via how that name relates to the traced file, such as "a copy"
   /// @param version the version that held the data, or empty for any
   private record Alias(String via, long fromMillis, long toMillis, Optional<String> version) {
+    /// Compares the version ids if both are known, and otherwise goes by the time.
     boolean covers(Name name, long millis) {
       return (version.isPresent() && name.version.isPresent())
           ? version.equals(name.version)
@@ -74,7 +75,10 @@ final class FileAuditFilter {
 
   private final String file;
   private final String folder;
+
+  /// Matches the traced name within an entry's free-text subject.
   private final Pattern mention;
+
   private final JobOutputs jobOutputs;
 
   /// The other names that held the traced data: its earlier and later names, and its copies.
@@ -84,6 +88,7 @@ final class FileAuditFilter {
   /// files.
   private final Map<String, List<Alias>> outputs = new HashMap<>();
 
+  /// The ids of the traced jobs, which are those that read the traced data.
   private final Set<String> jobs = new HashSet<>();
 
   /// The `--each` jobs in which only some outputs derive from the traced file, mapped to the names
@@ -94,7 +99,10 @@ final class FileAuditFilter {
   /// result.
   private final Map<String, Long> analysed = new HashMap<>();
 
+  /// Follows moves, using the catalog's move records instead of the log. Each name that it finds
+  /// is added to `copies`.
   private final FileNameHistory otherNames;
+
   private int aliasCount;
 
   private FileAuditFilter(String file, UncheckedVersionLookup versions) {
@@ -129,8 +137,8 @@ final class FileAuditFilter {
         cursorsToReread.push(cursor);
       }
     }
-    cursorsToReread.forEach(
-        cursor -> copyAndJobEntries(log.partsAfter(cursor)).reversed().forEach(auditFilter::followForward));
+    cursorsToReread.forEach(cursor ->
+        copyAndJobEntries(log.partsAfter(cursor)).reversed().forEach(auditFilter::followForward));
     copyAndJobEntries(newest).reversed().forEach(auditFilter::followForward);
     return auditFilter;
   }
@@ -149,6 +157,7 @@ final class FileAuditFilter {
     return file;
   }
 
+  /// If the entry is a copy to a traced name, traces its sources too, up to the time of the copy.
   private void followBack(AuditEntry entry) {
     if (entry.action().equals(Event.COPY)
         && entry.target().flatMap(it -> relation(it, entry)).isPresent()) {
@@ -184,6 +193,8 @@ final class FileAuditFilter {
         note(copies, target, alias);
         otherNames.followForward(target.path, entry.timeMillis(), alias.via());
       }
+      // The target counts as an analysis result if its job may be an analysis or, for a copy, if
+      // it is named like an analysis report.
       if (job.map(id -> jobOutputs.mayBeAnalysis(JobId.parse(id)))
           .orElse(target.path.endsWith("/report.json"))) {
         noteFolderStatistics(target.path, entry.timeMillis());
@@ -200,6 +211,8 @@ final class FileAuditFilter {
       derivedOutputsByJob.remove(job);
       noteOutput(job, target, alias);
     } else if (!jobs.contains(job) || derivedOutputsByJob.containsKey(job)) {
+      // A job may have several entries. This branch is skipped if an earlier one has already traced
+      // the job's whole output.
       for (String path : derivedOutputs.get()) {
         var name = new Name(target.path + "/" + path, Optional.empty());
         derivedOutputsByJob.computeIfAbsent(job, _ -> new HashSet<>()).add(name.path);
@@ -334,6 +347,9 @@ final class FileAuditFilter {
         .or(() -> above ? Optional.of("a folder above it") : Optional.empty());
   }
 
+  /// Describes how one name in an entry relates to the traced file, with the same result as
+  /// `relation(AuditEntry)`. It tries, in order: the traced path itself, its copies and other
+  /// names, the summary file of a folder that holds its analysis, and the outputs of traced jobs.
   private Optional<String> relation(String text, AuditEntry entry) {
     Name name = Name.of(text);
     if (isTracedPath(name.path) || isTracedPath(text)) {
@@ -352,6 +368,7 @@ final class FileAuditFilter {
     if (entry.action().equals(Event.DOWNLOAD) || entry.action().equals("put")) {
       return via;
     }
+    // A job's output may be a folder, so try the path and then each folder above it.
     for (int end = name.path.length();
         end > 0 && via.isEmpty();
         end = name.path.lastIndexOf('/', end - 1)) {

@@ -84,6 +84,9 @@ final class FileNameHistory {
         .ifPresent(this::followBack);
   }
 
+  /// Reports the name that a file had before the move `last`, and then its names before that. For
+  /// example, after the moves `a` to `b` at 10:00 and `b` to `c` at 11:00, it reports `b` until
+  /// 11:00 and `a` until 10:00.
   private void followBack(MoveRecord last) {
     for (var moves = new ArrayDeque<>(List.of(last)); !moves.isEmpty(); ) {
       MoveRecord move = moves.pop();
@@ -99,6 +102,7 @@ final class FileNameHistory {
             "an earlier name",
             previousMoveAway.map(it -> it.timeMillis() + 1).orElse(0L),
             move.timeMillis());
+        // Continue with the moves that brought the file to this name during that period.
         movesTo(move.from())
             .filter(it ->
                 it.sequence() < move.sequence()
@@ -108,6 +112,8 @@ final class FileNameHistory {
     }
   }
 
+  /// Reports the name that a file got in the move `first`, and each name after it. Each lasts until
+  /// the next move away from it.
   private void followForward(MoveRecord first, String relation) {
     for (Optional<MoveRecord> next = Optional.of(first);
         next.isPresent() && followedForward.add(next.get()); ) {

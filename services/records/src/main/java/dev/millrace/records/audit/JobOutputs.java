@@ -29,6 +29,9 @@ final class JobOutputs {
   /// An empty `Optional` means that the outputs can't be narrowed down, so any of them may derive
   /// from the inputs.
   ///
+  /// Only a job that ran with `--each` can be narrowed down, because it writes one output per group
+  /// of inputs. Even then, all outputs count if the program itself reads one of these versions.
+  ///
   /// @param inputs the input versions, written as they are in the audit log
   Optional<List<String>> derivedFrom(JobId job, Set<String> inputs) {
     return spec(job)

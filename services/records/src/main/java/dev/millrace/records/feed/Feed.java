@@ -28,6 +28,7 @@ public final class Feed {
   /// @param expiresMillis present for a subscriber that lasts only as long as its process
   record Cursor(long position, Optional<Long> expiresMillis) {}
 
+  /// A marker keyed by the bucket's name. The catalog writes feed entries only while it exists.
   record Enabled() {}
 
   /// A cursor's key is `BUCKET/SUBSCRIBER`.
@@ -149,6 +150,8 @@ public final class Feed {
                         Optional.of(FeedEntry.recordKey(bucket, after)),
                         limit))
                 .entries();
+    // Positions are consecutive, so any position up to `end` that isn't in the page was dropped.
+    // For example, a page with the entries 8 to 10 after position 5 has missed two.
     long end = page.isEmpty() ? Math.max(head, after) : FeedEntry.positionOf(page.getLast());
     return new Batch(
         page.stream().flatMap(record -> FeedEntry.decode(record).stream()).toList(),

@@ -14,8 +14,8 @@ import java.util.Optional;
 /// @param caller the user who requested it, with their current permissions
 /// @param leaveRights whether permissions stay with the old names
 /// @param skips whether a file stays in place if its new name is taken
-/// @param cutoff the point at which the user previewed the move, if they did. Files that changed
-///   after it are not moved
+/// @param cutoff the catalog's sequence number at the time when the user previewed the move, if
+///   they did. Files that changed after it are not moved
 public record Move(
     Caller caller,
     List<Renamed> renames,

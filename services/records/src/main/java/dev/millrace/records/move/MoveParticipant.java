@@ -14,15 +14,16 @@ public interface MoveParticipant {
   /// the move by throwing.
   List<Effect> plan(Move move);
 
-  /// Additional files and folders to move along, if the caller is allowed to move them. They can
-  /// conflict like any other.
+  /// Returns additional files and folders to move along, such as the analysis result next to a
+  /// file. They move only if the caller is allowed to move them, and their new names can conflict
+  /// with existing files like those of any other rename.
   default List<Renamed> companions(Move move) {
     return List.of();
   }
 
-  /// Returns renames for the files that the store has derived from the moved files. These move
-  /// along regardless of the caller's permissions. The method is then called again with those
-  /// renames, to find files derived from them in turn.
+  /// Returns renames for the files that the store has derived from the moved files, such as a
+  /// rule's outputs. These move along regardless of the caller's permissions. The method is then
+  /// called again with those renames, to find files derived from them in turn.
   default Stream<Renamed> derivedRenames(Move move) {
     return Stream.empty();
   }

@@ -245,6 +245,10 @@ final class AccessKeys {
         .filter(row -> row.value().role() == Role.ADMINISTRATOR);
   }
 
+  /// Creates a permanent key. If a valid key with this id already exists and is the `same`, the
+  /// request succeeds without a change.
+  ///
+  /// @param secret the secret that the user chose, or empty to have one generated
   private IssuedAccessKey create(
       Caller caller,
       String id,
@@ -263,6 +267,8 @@ final class AccessKeys {
       Optional<Row<StoredKey>> before = findPermanentKey(id);
       if (before.filter(it -> valid(it.value())).isEmpty()) {
         List<RecordChange> changes = changesToStoreKey(caller, row.value(), id, key, before);
+        // Rewrite the account unchanged, so that the commit fails and is retried if the account was
+        // changed or got another key in the meantime.
         changes.add(Account.KIND.replace(row, row.value()));
         records.change(changes);
       } else if (!same(before.get().value(), key)) {
@@ -272,6 +278,7 @@ final class AccessKeys {
     });
   }
 
+  /// Whether two keys have the same account, secret, limit, policy and length of life.
   private boolean same(StoredKey before, StoredKey requested) {
     Function<StoredKey, List<?>> terms =
         it ->

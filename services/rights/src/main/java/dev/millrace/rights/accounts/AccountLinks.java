@@ -35,6 +35,7 @@ record AccountLinks(
           "account '%s': exactly one identity is required: specify an LDAP user name or an OpenID subject"
               .formatted(name));
     }
+    // Linking removes the account's password, so refuse if it is the only local administrator.
     if (accountLookup.accounts().stream()
         .filter(Account::isLocalAdministrator)
         .map(Account::name)
@@ -54,6 +55,7 @@ record AccountLinks(
             .orElseGet(() -> ExternalLink.to(issuer(), request.subject().orElseThrow(), now)));
   }
 
+  /// Relinks all accounts from an old OpenID issuer to the configured one, keeping their subjects.
   private AccountOperations.Users moveIssuer(Caller caller, MoveIssuer request) {
     String old = OpenIdProvider.normalizeIssuer(request.oldIssuer());
     String issuer = issuer();
@@ -97,7 +99,7 @@ record AccountLinks(
   }
 
   /// Converts a linked account to a local one. Its e-mail address is removed, because it came from
-  /// the external source and would become a sign-in name.
+  /// the external source and would become a sign-in name. A suspended account becomes disabled.
   private User unlink(Caller caller, String name) {
     return accountLookup.view(
         users.update(

@@ -129,6 +129,8 @@ final class AccountLookup {
 
   /// Builds a `Caller`, the identity and permissions with which requests run, from an account's
   /// current state. Returns empty if the account is disabled, suspended or removed.
+  ///
+  /// @param credential the id of the session, token or access key in use, or an empty string
   Optional<Caller> caller(String id, String credential) {
     return callerWithoutShares(id, credential)
         .map(base ->
@@ -136,6 +138,7 @@ final class AccountLookup {
                 Stream.concat(base.grants().stream(), sharedGrantsOf.apply(id).stream()).toList()));
   }
 
+  /// Sets the function that maps an account's id to the permissions that others share with it.
   void includeShares(Function<String, List<Grant>> grants) {
     sharedGrantsOf = grants;
   }
@@ -177,7 +180,8 @@ final class AccountLookup {
     return catalog.query(new CatalogQuery.GetBucket(name)).id();
   }
 
-  /// The grants whose buckets still exist.
+  /// The grants whose buckets still exist. Bucket ids are compared, so a grant doesn't apply to a
+  /// later bucket with the same name.
   List<StoredGrant> grantsOnExistingBuckets(List<StoredGrant> grants) {
     Map<String, Long> ids = new HashMap<>();
     return grants.stream()

@@ -175,17 +175,20 @@ public final class Accounts {
         SetupLink.KIND);
   }
 
-  /// Implements [dev.millrace.client.Access#authenticate].
+  /// Returns the caller for a session or personal token. Implements
+  /// [dev.millrace.client.Access#authenticate].
   public Caller authenticate(String token, String address) {
     return byToken.get(new TokenCacheKey(token, false, true), this::resolveToken).from(address);
   }
 
-  /// Implements [dev.millrace.client.Access#authenticateConfidential].
+  /// Authenticates a request that came by HTTPS or from this machine. Implements
+  /// [dev.millrace.client.Access#authenticateConfidential].
   public Caller authenticateConfidential(String token, String address) {
     return byToken.get(new TokenCacheKey(token, true, true), this::resolveToken).from(address);
   }
 
-  /// Implements [dev.millrace.client.Access#authenticateInBackground].
+  /// Authenticates a request that doesn't keep its session alive. Implements
+  /// [dev.millrace.client.Access#authenticateInBackground].
   public Caller authenticateInBackground(String token, String address, boolean confidential) {
     return byToken
         .get(new TokenCacheKey(token, confidential, false), this::resolveToken)

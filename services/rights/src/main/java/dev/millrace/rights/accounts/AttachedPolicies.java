@@ -25,7 +25,8 @@ public final class AttachedPolicies {
   ///
   /// @param sourceName the name that it had in MinIO, or an empty string if it didn't come from
   ///   there
-  /// @param policies keyed by name, in the form that [NamedPolicies#resolveText] expects
+  /// @param policies keyed by name. A value is either the policy's text, or a marker that tells
+  ///   [NamedPolicies#resolveText] to look the text up by that name
   record Stored(String sourceName, Map<String, String> policies) {
     Stored {
       policies = new TreeMap<>(policies);

@@ -247,6 +247,8 @@ final class Credentials {
     return Records.retrying(() -> {
       Row<Account> row = requireOwnAccountOrAdmin(caller, request.user());
       Account account = row.value();
+      // Rewrite the account unchanged, so that the commit fails and is retried if the account was
+      // changed or got another token in the meantime.
       List<RecordChange> changes = new ArrayList<>(List.of(Account.KIND.replace(row, account)));
       if (validAfterPruning(account, changes).stream().filter(it -> !it.value().session()).count()
           >= MAX_TOKENS) {
@@ -348,6 +350,7 @@ final class Credentials {
     return row.value().endMillis() > clock.currentMillis();
   }
 
+  /// @param current the id of the credential that made the request, or an empty string
   private static Credential view(String key, Stored stored, String current) {
     return new Credential(
         idOf(key),

@@ -142,6 +142,9 @@ public final class DepartedUserCheck {
         links.stream().filter(link -> !link.ldap() && !link.suspended()).toList();
     boolean providerIsUp =
         attempt(problems, () -> checkProvider(loaded, active, refreshPause, problems));
+    // Suspend the OpenID accounts that haven't signed in for the configured number of days plus the
+    // provider's recent downtime. For example, with 30 days and a two-day outage, the limit is 32
+    // days. The downtime grows while the provider fails, and shrinks as fast while it works.
     long downMillis =
         Math.clamp(
             before.providerDownMillis() + (providerIsUp ? -passedMillis : passedMillis),
@@ -170,6 +173,8 @@ public final class DepartedUserCheck {
                     downMillis)));
   }
 
+  /// Looks each linked account up in the LDAP directory. It updates the accounts whose entries it
+  /// finds, and suspends the rest unless that would be implausible (`IMPLAUSIBLE_DEPARTURES`).
   private void checkDirectory(
       StoredSettings.Loaded loaded, List<ExternalLink> links, List<String> problems) {
     SignInSettings signInSettings = loaded.settings();

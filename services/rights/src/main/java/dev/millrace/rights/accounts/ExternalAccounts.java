@@ -110,6 +110,8 @@ record ExternalAccounts(
     return admit(person, rules, address);
   }
 
+  /// Whether updating the account from a token without groups would take something away: a group
+  /// membership that came from the provider, or an administrator role that groups decide.
   private static boolean dependsOnGroups(Account account, GroupRules rules) {
     return !account.external().orElseThrow().groups().isEmpty()
         || (account.role() == Role.ADMINISTRATOR && !rules.administrators().isEmpty());
@@ -187,6 +189,8 @@ record ExternalAccounts(
     return new MillraceException(ErrorCode.UNAUTHENTICATED, "sign-in: " + why);
   }
 
+  /// Creates an account for the person unless one is already linked. If the name is taken, it tries
+  /// `NAME-2`, `NAME-3` and so on.
   private void createUnlessLinked(ExternalPerson person, ExternalLink link) {
     for (int number = 1; accountLookup.bySignInKey(link.signInKey()).isEmpty(); number++) {
       // A store is paused after a restore. The restored settings may still admit a group that has
@@ -226,9 +230,11 @@ record ExternalAccounts(
         link,
         (account, before) -> {
           long now = parts.clock().currentMillis();
+          // A token refresh can suspend an account, but can't lift a suspension.
           if (!rules.admits(person) || (before.suspended() && !isSignIn)) {
             return account.withExternal(Optional.of(before.rejectedAt(now)));
           }
+          // Only an OpenID sign-in updates `confirmedMillis`, at most every `CONFIRM_EVERY_MILLIS`.
           boolean keepConfirmedTime =
               !isSignIn
                   || before.ldap()
@@ -274,6 +280,10 @@ record ExternalAccounts(
                     : account);
   }
 
+  /// Applies a change to the account with this link, and commits it together with the resulting
+  /// group memberships and audit entries. Returns the updated account, or empty if none is linked.
+  ///
+  /// @param change receives the account and its currently stored link
   private Optional<Account> change(
       ExternalLink link, BiFunction<Account, ExternalLink, Account> change) {
     return Records.retrying(() ->

@@ -31,7 +31,9 @@ record ExternalLink(
     return Sha256.of((issuer + "\n" + subject).getBytes(UTF_8)).toString();
   }
 
-  /// Returns the suspended link of a user whom the directory or provider has just rejected.
+  /// Returns the suspended link of a user whom the directory or provider has just rejected. When an
+  /// OpenID link first becomes suspended, `confirmedMillis` is set to that time, so that tokens
+  /// issued before the suspension can be refused.
   ExternalLink rejectedAt(long nowMillis) {
     return suspended || ldap()
         ? suspend()

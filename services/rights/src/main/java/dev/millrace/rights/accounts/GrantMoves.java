@@ -103,6 +103,7 @@ public final class GrantMoves implements MoveParticipant {
     return effects;
   }
 
+  /// Returns the grants that are on a moved folder, or on something inside it.
   private List<StoredGrant> affected(Move move, List<StoredGrant> grants) {
     return accountLookup.grantsOnExistingBuckets(
         grants.stream().filter(it -> move.newNameOf(scope(it.grant())).isPresent()).toList());
@@ -213,6 +214,7 @@ public final class GrantMoves implements MoveParticipant {
     accounts.invalidateCaches();
   }
 
+  /// Moves the grants of one account or group, except those that have a `blockingReason`.
   private <T extends Record> void moveGrants(
       Move move,
       Kind<T> kind,
