@@ -37,9 +37,9 @@ record ZstdHeader(long windowBytes, long dictionary) {
     boolean single = (descriptor & SINGLE_SEGMENT) != 0;
     long window = 0;
     if (!single) {
-      int given = bytes[at++] & 0xff;
-      long base = 1L << (MIN_WINDOW_BITS + (given >>> 3));
-      window = base + base / 8 * (given & 7);
+      int windowField = bytes[at++] & 0xff;
+      long base = 1L << (MIN_WINDOW_BITS + (windowField >>> 3));
+      window = base + base / 8 * (windowField & 7);
     }
     int dictionaryBytes = DICTIONARY_BYTES[descriptor & 3];
     long dictionary = readLittleEndian(bytes, at, dictionaryBytes);

@@ -322,10 +322,10 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
         || !(requireTestedStarter() instanceof BubblewrapStarter bubblewrap)) {
       return start(run.wrapped(request));
     }
-    Optional<String> sharing =
+    Optional<String> reusingJob =
         report().holds(IsolationProperty.REUSE) ? run.job() : Optional.empty();
     return refuseIfWrongPlatform(request)
-        .or(() -> sharing.flatMap(job -> pool.start(bubblewrap, request, job, run.wrapper())))
+        .or(() -> reusingJob.flatMap(job -> pool.start(bubblewrap, request, job, run.wrapper())))
         .orElseGet(() -> bubblewrap.startWithNewIds(run.wrapped(request)));
   }
 

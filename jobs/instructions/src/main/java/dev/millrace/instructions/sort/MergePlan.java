@@ -95,8 +95,8 @@ final class MergePlan implements StagePlan {
   ///
   /// @param wantedBytes the memory needed to merge all runs at once
   private int runsPerGroup(int runs, long wantedBytes) {
-    double fitting = Math.max(2, (double) limits.mergeBytes() * runs / wantedBytes);
-    int stages = (int) Math.ceil(Math.log(runs) / Math.log(fitting) - 1e-9);
+    double runsThatFit = Math.max(2, (double) limits.mergeBytes() * runs / wantedBytes);
+    int stages = (int) Math.ceil(Math.log(runs) / Math.log(runsThatFit) - 1e-9);
     int perGroup = 2;
     while (Math.pow(perGroup, stages) < runs) {
       perGroup++;

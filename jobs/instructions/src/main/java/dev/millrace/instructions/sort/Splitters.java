@@ -28,26 +28,26 @@ final class Splitters {
   static List<LinePrefix> choose(
       List<SortedRun> runs, long rangeBytes, UnaryOperator<LinePrefix> boundaryFor) {
     List<Weight> weights = new ArrayList<>();
-    long left = 0;
+    long bytesLeft = 0;
     for (SortedRun run : runs) {
       for (SortedRun.Place place : run.parts()) {
         addWeights(place.part(), boundaryFor, weights);
-        left += place.part().textBytes();
+        bytesLeft += place.part().textBytes();
       }
     }
     weights.sort(Comparator.comparing(Weight::prefix));
     List<LinePrefix> splitters = new ArrayList<>();
     LinePrefix before = LinePrefix.NONE;
-    long range = 0;
+    long currentRangeBytes = 0;
     for (Weight weight : weights) {
       boolean differsFromPrevious = weight.prefix().compareTo(before) != 0;
-      if (differsFromPrevious && range >= rangeBytes && left > rangeBytes / 2) {
+      if (differsFromPrevious && currentRangeBytes >= rangeBytes && bytesLeft > rangeBytes / 2) {
         splitters.add(weight.prefix());
-        range = 0;
+        currentRangeBytes = 0;
       }
       before = weight.prefix();
-      range += weight.bytes();
-      left -= weight.bytes();
+      currentRangeBytes += weight.bytes();
+      bytesLeft -= weight.bytes();
     }
     return splitters;
   }
