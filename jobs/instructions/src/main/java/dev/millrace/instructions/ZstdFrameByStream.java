@@ -59,6 +59,7 @@ final class ZstdFrameByStream implements ZstdCall.FrameSink {
     }
   }
 
+  /// Checks for cancellation, and writes out the compressed bytes if there are at least `minBytes`.
   private void drain(OutputStream output, TaskContext task, int minBytes) throws IOException {
     task.check();
     if (target.position() >= minBytes) {

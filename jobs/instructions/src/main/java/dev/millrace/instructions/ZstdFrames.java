@@ -49,6 +49,10 @@ final class ZstdFrames implements AutoCloseable {
       return produced;
     }
 
+    /// Calls the library once, and returns how many bytes it put into `target`, which may be 0.
+    ///
+    /// `source` is an off-heap copy of the next bytes of `from`. It may extend beyond this frame,
+    /// so `from` advances only by as much as the library has consumed.
     private int step(int length) {
       boolean more = from.require(1) > 0;
       if (!source.hasRemaining()) {

@@ -37,10 +37,13 @@ record ZstdHeader(long windowBytes, long dictionary) {
     boolean single = (descriptor & SINGLE_SEGMENT) != 0;
     long window = 0;
     if (!single) {
+      // The high five bits are an exponent, and the low three add that many eighths.
       int windowField = bytes[at++] & 0xff;
       long base = 1L << (MIN_WINDOW_BITS + (windowField >>> 3));
       window = base + base / 8 * (windowField & 7);
     }
+    // The descriptor's low two bits select the size of the dictionary field, and its high two bits
+    // select the size of the content size field.
     int dictionaryBytes = DICTIONARY_BYTES[descriptor & 3];
     long dictionary = readLittleEndian(bytes, at, dictionaryBytes);
     if (single) {

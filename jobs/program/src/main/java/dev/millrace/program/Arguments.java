@@ -73,6 +73,7 @@ final class Arguments {
         }
       }
     }
+    // Reject any option, or option value, that the standard tool has but this instruction lacks.
     Optional<KnownOptions.GivenOption> unsupportedOption =
         options.stream().filter(KnownOptions.GivenOption::lacking).findFirst();
     if (unsupportedOption.isPresent()) {
@@ -158,6 +159,8 @@ final class Arguments {
     return (vowel ? "an " : "a ") + name;
   }
 
+  /// Checks that every required option was given, as well as every positional argument that has no
+  /// default value (`usual()`).
   private void requireAll(List<Given> given) {
     for (Option option : instruction.options()) {
       boolean absent = given.stream().noneMatch(one -> one.option().equals(option));

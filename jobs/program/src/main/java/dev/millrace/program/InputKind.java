@@ -17,10 +17,7 @@ public enum InputKind {
   DOCUMENT("a JSON or XML document, not split"),
   WIDE_TEXT("UTF-16 or UTF-32 text, not split"),
 
-  /// Returns the part of a piece's input that may be sent to a volunteer's PC (a machine outside
-  /// the cluster that contributes CPU time), or empty if the piece must stay in the cluster. The
-  /// returned input may differ from the original, but it produces the same output and has the same
-  /// number of segments.
+  /// The input is compressed with gzip or zstd, which Millrace can unpack.
   COMPRESSED("compressed, not split; use --unpack to decompress it for the command"),
 
   /// The input is compressed in a format that Millrace can't unpack.

@@ -62,8 +62,10 @@ public final class InputLayout {
     return new InputLayout(sizes, firstLabels, 1);
   }
 
-  /// Returns the index of the first input that ends after `position`, or begins at or after it.
-  /// Returns the number of inputs if there is none.
+  /// Returns the index of the input that contains the byte at `position`. If there are empty inputs
+  /// at exactly that position, returns the first of those instead. For example, with sizes 5, 0 and
+  /// 3, position 5 gives input 1 and position 6 gives input 2. Returns the number of inputs if
+  /// there is no such input.
   public int inputAt(long position) {
     int low = 0;
     int high = inputs();
@@ -84,8 +86,11 @@ public final class InputLayout {
   public List<Segment> segments(Piece piece) {
     List<Segment> segments = new ArrayList<>();
     boolean last = piece.end() == totalBytes();
+    // Round up to the start of a group: the rest of an earlier group belongs to an earlier piece.
     int first = Math.ceilDiv(inputAt(piece.offset()), groupSize) * groupSize;
     for (int i = first; i < inputs(); i++) {
+      // Stop at the first group that begins at or after the piece's end. The last piece also takes
+      // the empty inputs that follow it.
       if (i % groupSize == 0 && starts[i] >= piece.end() && !(last && sizeBytes(i) == 0)) {
         break;
       }

@@ -16,7 +16,8 @@ public final class Placeholder {
   /// The environment variable that holds the input's path.
   public static final String VARIABLE = "MILLRACE_FILE";
 
-  /// Expands to a single shell word, both inside and outside double quotes.
+  /// The text `${MILLRACE_FILE+"$MILLRACE_FILE"}`, which expands to a single shell word both inside
+  /// and outside double quotes.
   private static final String EXPANSION = "${" + VARIABLE + "+\"$" + VARIABLE + "\"}";
 
   /// The other replacement strings of GNU parallel: `{.}`, `{/}`, `{//}`, `{/.}`, `{#}`, `{%}`.
@@ -70,6 +71,8 @@ public final class Placeholder {
       openDelimiters.push('(');
       return at + 2;
     }
+    // Inside double quotes, only the closing quote is special from here on. Outside them, `)`
+    // closes a parenthesis, and single-quoted strings and comments are skipped whole.
     if (quoted ? first == '"' : first == ')') {
       openDelimiters.poll();
     } else if (quoted) {

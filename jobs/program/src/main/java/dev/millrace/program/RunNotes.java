@@ -127,6 +127,8 @@ public final class RunNotes {
     }
     List<String> notes = new ArrayList<>(ofTasks);
     String text = command.command();
+    // With `--each`, a `{}` passes the input as a path instead of on standard input. Mention that
+    // unless the user asked for a path, or the inputs are the rows of a parameter table.
     if (program.settings().each()
         && !program.settings().rows()
         && !program.settings().asFile()
@@ -251,6 +253,8 @@ public final class RunNotes {
                     Math.round(100.0 * key.getValue() / lines)));
   }
 
+  /// Lists the names that follow the prefix `kind` in the tasks' counters, such as `'a', 'b'`.
+  /// Returns empty if there is no such counter.
   private static Optional<String> names(List<TaskResult> tasks, String kind) {
     List<String> names =
         tasks.stream()

@@ -101,6 +101,9 @@ public final class BackgroundProcesses {
     return List.of();
   }
 
+  /// Waits until the leftover processes have exited or gone idle, and returns those that remain. A
+  /// window counts as idle if they were active in fewer than half of its polls, used little CPU
+  /// time, and wrote nothing.
   private List<ProcessStat> awaitIdle(ProcessStat hold) {
     List<ProcessStat> left = leftovers(hold);
     int idleWindows = 0;
@@ -146,12 +149,14 @@ public final class BackgroundProcesses {
         : all.values().stream().filter(process -> !process.isDead()).toList();
   }
 
+  /// Whether a process is runnable (R), waiting for a disk (D), or waiting for a stored file.
   private static boolean isActive(ProcessStat process) {
     return process.state() == 'R'
         || process.state() == 'D'
         || FILE_WAIT.matcher(process.read("wchan")).find();
   }
 
+  /// Whether some process has a pipe as its standard input, other than the one that `hold` has.
   private static boolean readsPipe(List<ProcessStat> processes, ProcessStat hold) {
     // If even the standard input of `hold` can't be inspected, as can happen to root in a
     // container, assume that some process reads a pipe.

@@ -19,6 +19,8 @@ public record Bind(Path host, String inside, boolean folder, boolean writable) {
   public Bind {
     Check.that(host.isAbsolute(), "the relative path %s", host);
     Path path = ImageRoot.normalPath("mount point", inside);
+    // The sandbox hides `/etc/ld.so.preload` (`PRELOAD`), so a mount may not be at, above or below
+    // that path.
     if (ImageFiles.PRELOAD.startsWith(path)
         || path.startsWith(ImageFiles.PRELOAD)
         || path.startsWith("/proc")

@@ -46,6 +46,8 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   @GuardedBy("this")
   private @Nullable SandboxResources resources;
 
+  /// Starts programs with bubblewrap or with the launcher. A self-test sets this field to the
+  /// starter that it tests, so `retest` restores the previous one if it discards the new result.
   @GuardedBy("this")
   private @Nullable ProgramStarter starter;
 
@@ -322,6 +324,8 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
         || !(requireTestedStarter() instanceof BubblewrapStarter bubblewrap)) {
       return start(run.wrapped(request));
     }
+    // If the self-test found that sandboxes can be reused, try one from the job's pool first.
+    // Otherwise, start a single-use sandbox with its own range of process ids.
     Optional<String> reusingJob =
         report().holds(IsolationProperty.REUSE) ? run.job() : Optional.empty();
     return refuseIfWrongPlatform(request)

@@ -151,6 +151,9 @@ final class BubblewrapStarter implements ProgramStarter {
         Stream.concat(pipes.stream(), Stream.of(program)).toList());
   }
 
+  /// Runs `command` in a new sandbox, using one of the waiting shells.
+  ///
+  /// @param inputs the files that bubblewrap receives as open descriptors, numbered from 3
   private SupervisedProcess start(
       SandboxRequest request, List<String> command, List<String> moreOptions, List<Path> inputs) {
     WarmShells.Shell shell = shells.take();
@@ -163,6 +166,8 @@ final class BubblewrapStarter implements ProgramStarter {
             shell.cleanup().add(() -> exposedFiles.release(open));
             files.add(open);
           }
+          // The program gets scratch space at `/tmp` unless its image mounts something else there.
+          // `scratch` is present only if that space is on disk rather than in memory.
           boolean hasScratch = request.image().filter(ImageRoot::replacesScratch).isEmpty();
           Optional<DiskScratch.Folder> scratch =
               !hasScratch

@@ -34,6 +34,8 @@ record CgroupMounts(Map<Controller, Place> v1, Optional<Place> v2) {
     Map<Controller, Place> v1 = new EnumMap<>(Controller.class);
     Optional<Place> v2 = Optional.empty();
     for (String line : mounts.lines().toList()) {
+      // A line looks like `30 25 0:26 / /sys/fs/cgroup/memory rw - cgroup cgroup rw,memory`. The
+      // fields after the dash are the file system type, the source and the options.
       int dash = line.indexOf(" - ");
       if (dash < 0) {
         continue;
@@ -68,6 +70,8 @@ record CgroupMounts(Map<Controller, Place> v1, Optional<Place> v2) {
         .map(group -> new Place(mount, mount.resolve(root.relativize(group)).normalize(), group));
   }
 
+  /// Finds this process's cgroup in `/proc/self/cgroup`, whose lines look like `4:cpu,cpuacct:/a`
+  /// for version 1 and `0::/a` for version 2. An empty `controller` selects version 2.
   private static Optional<Path> group(String groups, String controller) {
     for (String line : groups.lines().toList()) {
       String[] fields = line.split(":", 3);

@@ -44,6 +44,9 @@ final class BlockDeflater implements AutoCloseable {
     this.plain = context.buffer();
   }
 
+  /// Deflates the blocks that begin in a segment, and returns their combined sizes and CRC. For
+  /// example, a segment from 600 KiB to 1,100 KiB has one block, which begins at 1,024 KiB and may
+  /// extend beyond the segment.
   Fragment deflate(Segment segment) throws IOException {
     context.check();
     Member member = Member.of(input, segment);
@@ -60,6 +63,7 @@ final class BlockDeflater implements AutoCloseable {
       read(segment, at, WINDOW_BYTES, length);
       crc.update(plain, WINDOW_BYTES, length);
       deflatedBytes += deflateBlock(length, at == 0, at + length == member.sizeBytes());
+      // Keep the last 32 KiB as the next block's dictionary.
       System.arraycopy(plain, length, plain, 0, WINDOW_BYTES);
       at += length;
     }

@@ -6,7 +6,9 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 
-/// Describes a run of consecutive deflated blocks from one member of a ZIP archive.
+/// Describes a run of consecutive deflated blocks from one member (file) of a ZIP archive. Several
+/// tasks can deflate different parts of a large file. Each describes its part with a fragment, and
+/// the job's next stage joins the fragments to get the CRC and sizes for the member's headers.
 ///
 /// @param dosTime the member's modification time in the time zone of the worker that read it. It is
 ///   passed on to the next stage so that the member's two headers agree

@@ -58,6 +58,8 @@ record TarCall(int level) implements Call {
       PieceInput input, Segment segment, OutputStream tar, TaskContext context) throws IOException {
     Member member = Member.of(input, segment);
     byte[] buffer = context.buffer();
+    // A symbolic link is stored as a file that contains its target. In tar, the target goes into
+    // the header, and the entry has no content.
     if (segment.offset() == 0) {
       int targetBytes = member.isLink() ? input.readInput(segment, 0, buffer, 0, buffer.length) : 0;
       tar.write(header(member, new String(buffer, 0, targetBytes, UTF_8)));
@@ -67,6 +69,7 @@ record TarCall(int level) implements Call {
       tar.write(buffer, 0, n);
       position += n;
     }
+    // Pad the end of a file to a whole 512-byte record. Two zero records end the archive.
     if (segment.offset() + segment.lengthBytes() == member.sizeBytes()) {
       int padding = member.isLink() ? 0 : Math.floorMod(-member.sizeBytes(), RECORD_BYTES);
       int trailer = segment.input() == context.inputCount() - 1 ? 2 * RECORD_BYTES : 0;

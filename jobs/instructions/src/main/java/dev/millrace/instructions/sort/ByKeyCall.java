@@ -71,6 +71,8 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
     if (!chosenSeparator.isEmpty() && survey.allSeparated()) {
       context.addToCounter(ALL_SEPARATED, 1);
     }
+    // Warn the user if most lines seem to use another separator. Choosing a tab explicitly turns
+    // the warning off.
     if (!chosenSeparator.equals("\t") && survey.suggestsOtherSeparator()) {
       context.addToCounter(RunNotes.OTHER_SEPARATOR, 1);
     }
@@ -110,12 +112,14 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
     @Override
     public Bytes run(int task, StageInput input, OutputStream output, TaskContext context)
         throws IOException {
+      // An intermediate stage only merges, and passes the counter on for planning the next stage.
       if (!last()) {
         if (allSeparated) {
           context.addToCounter(ALL_SEPARATED, 1);
         }
         return merge.run(task, input, output, context);
       }
+      // If there are no lines at all, the reducer still runs once, with empty input.
       if (merge.groups().getFirst().runs().isEmpty()) {
         reducer.reduce(describeKeyRange(task), _ -> {}, output, context);
       } else {
@@ -137,6 +141,8 @@ record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reduce
       return bounds.toString();
     }
 
+    /// Runs the reducer on one key range. A very frequent key is reported to the user: in the error
+    /// message if the reducer hits a resource limit, or through a counter if it succeeds.
     private void reduce(String range, RunMerge lines, OutputStream output, TaskContext context)
         throws IOException {
       ReducerInput text = new ReducerInput(lines, context.buffer(), separator);

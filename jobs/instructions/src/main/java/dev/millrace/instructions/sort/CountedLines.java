@@ -58,6 +58,7 @@ final class CountedLines implements LineSink {
 
   @Override
   public void line(byte[] bytes, int start, int end) throws IOException {
+    // Start a new counted line if the pending one can't take another repeat, or has other text.
     if ((count + 1) * length > MAX_REPEATED_BYTES
         || !Arrays.equals(bytes, start, end, pendingLine, COUNT_BYTES, COUNT_BYTES + length)) {
       flush();
@@ -130,7 +131,8 @@ final class CountedLines implements LineSink {
     ByteBuffer words =
         ByteBuffer.allocate(line.length() * TextWords.BYTES + 1 + LineEnds.SPARE_BYTES);
     for (int i = 0; i < line.length(); i++) {
-      // A prefix is stored as 64-bit sort words, whose lowest byte is not part of the text.
+      // A prefix is stored as 64-bit sort words with the sign bit flipped. Each holds seven bytes
+      // of text, followed by a length byte that is cleared here.
       words.putLong(i * TextWords.BYTES, (line.word(i) ^ Long.MIN_VALUE) & ~0xffL);
     }
     return words.array();

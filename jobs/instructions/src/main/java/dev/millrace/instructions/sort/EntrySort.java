@@ -34,7 +34,10 @@ final class EntrySort {
   private static final int TINY_GROUP = 8;
   private static final int SMALL_GROUP = 16;
   private static final int LARGE_GROUP = 2048;
+
+  /// From this word of a key on, the sort skips all text that a group's lines have in common.
   private static final int DEEP_INDEX = 8;
+
   private static final int DIGITS = 256;
   private static final int DIGIT_MASK = DIGITS - 1;
 
@@ -275,6 +278,8 @@ final class EntrySort {
     }
     int from = group.from;
     int to = group.to;
+    // Sort the two smaller partitions recursively, and leave the largest in `group`. The entries
+    // that equal the pivot continue with their next word.
     int largest = Math.max(greater - less, Math.max(less - from, to - greater));
     if (largest == greater - less) {
       sort(from, less, group.position);
@@ -344,6 +349,9 @@ final class EntrySort {
     return bounds[digit + 1] - bounds[digit];
   }
 
+  /// Rearranges the entries in place into 256 buckets, by the byte (digit) of their word at bit
+  /// `shift`.
+  ///
   /// @return the start index of each digit's entries, followed by the end of all entries
   private int[] distributeByDigit(int from, int to, int shift) {
     int[] bounds = new int[DIGITS + 1];
@@ -354,6 +362,8 @@ final class EntrySort {
     for (int digit = 0; digit < DIGITS; digit++) {
       bounds[digit + 1] += bounds[digit];
     }
+    // `next` holds each bucket's first unfilled index. Pick up the entry there, put it into its own
+    // bucket, and continue with the entry that it displaced, until one belongs in the first gap.
     int[] next = bounds.clone();
     for (int digit = 0; digit < DIGITS; digit++) {
       while (next[digit] < bounds[digit + 1]) {

@@ -9,7 +9,8 @@ package dev.millrace.instructions.sort;
 /// and among equal NaNs, because `sort -g` also compares their padding bytes.
 ///
 /// Like every [SortKey], it is encoded as 64-bit words that sort in the same order as the keys. It
-/// has two: the upper 63 bits of the number's rank in that order, and then the lower bits.
+/// has two: the upper 63 bits of the number's rank in that order, and then the lower bits. Both are
+/// shifted left by one, and the lowest bit is set in the second word to mark it as the last.
 record FloatKey(LineEnds ends, KeyRange range) implements SortKey {
   private LongDouble.Place rankOf(byte[] bytes, int start) {
     int lineEnd = ends.next(bytes, start);

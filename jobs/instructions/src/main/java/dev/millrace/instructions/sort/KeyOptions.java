@@ -45,6 +45,7 @@ record KeyOptions(boolean skipFirstBlanks, boolean skipLastBlanks, String letter
   }
 
   /// Returns the letters that conflict with each other, or an empty string if there is no conflict.
+  /// Only one of `d`, `g`, `h`, `i` and `n` may be given, except that `d` and `i` can be combined.
   String conflictingLetters() {
     StringBuilder kinds = new StringBuilder();
     for (char letter : new char[] {'d', 'g', 'h', 'i', 'n'}) {

@@ -37,8 +37,9 @@ final class LineBlock {
     this.segments = input.segments().iterator();
   }
 
-  /// Returns the entries for this block's lines. Each holds a line's start offset and the first 64
-  /// bits of its sort key.
+  /// Returns the entries for this block's lines. They share one array with the lines, and grow
+  /// backwards from its end. Each entry holds a line's start offset and the first 64 bits of the
+  /// line's sort key.
   Entries entries() {
     return entries;
   }
@@ -66,6 +67,8 @@ final class LineBlock {
       if (freeBytes <= 0) {
         return true;
       }
+      // At the end of a segment (one input's part of the task's input), terminate any unfinished
+      // line, and then move to the next segment.
       int count = read(Math.min(freeBytes, READ_BYTES));
       if (count > 0) {
         filled += count;

@@ -21,7 +21,8 @@ final class LineOrder {
   /// The position after the last word. It is larger than any other position.
   static final int END = Integer.MAX_VALUE;
 
-  /// The highest number of keys in one order.
+  /// The highest number of keys that a user may give. An order can have one more, which compares
+  /// whole lines to break ties.
   static final int MAX_KEYS = 100;
 
   /// Enough bits for the index of a word in the longest line.
@@ -46,7 +47,9 @@ final class LineOrder {
   private final Ties ties;
   private final SortKey[] keys;
 
-  /// Masks that turn unsigned words into signed numbers, and reverse the order of descending keys.
+  /// For each key, the mask with which its unsigned words are XORed so that they compare correctly
+  /// as signed numbers. An ascending key flips only the sign bit. A descending key flips all the
+  /// other bits instead, which also reverses the order.
   private final long[] flipMasks;
 
   LineOrder(LineEnds ends, List<Directed> keys, Ties ties) {

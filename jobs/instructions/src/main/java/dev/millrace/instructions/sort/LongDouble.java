@@ -124,6 +124,10 @@ final class LongDouble {
     return new Place(NAN, order << 1 | (minus ? 1 : 0));
   }
 
+  /// Returns the rank of a number, in the layout that [Place] describes. Minus zero ranks as zero.
+  ///
+  /// @param exponent the biased exponent, which is 0 for zero and subnormal numbers
+  /// @param fraction the significand without its leading bit
   private static Place number(boolean minus, int exponent, long fraction) {
     boolean zero = exponent == 0 && fraction == 0;
     long upper =
@@ -210,6 +214,8 @@ final class LongDouble {
       long power = exponent() - (binary ? 4 * scale : scale);
       // The approximate number of digits before the point, in base 2 or 10.
       long size = power + (binary ? significand.bitLength() : digits.length());
+      // Skip the exact arithmetic for values that are clearly outside the representable range,
+      // which is about 2^-16445 to 2^16384, or 10^-4951 to 10^4932.
       if (size > (binary ? 16_390 : 4_940)) {
         return number(minus, INFINITY, 0);
       }
@@ -229,6 +235,7 @@ final class LongDouble {
   /// Rounds the non-zero fraction `numerator / denominator` to the nearest representable number,
   /// and returns its rank.
   private static Place rounded(boolean minus, BigInteger numerator, BigInteger denominator) {
+    // Scale the fraction by 2^shift, so that its quotient has at least two bits to round away.
     int shift = PRECISION + 2 - (numerator.bitLength() - denominator.bitLength());
     BigInteger[] divided =
         (shift >= 0 ? numerator.shiftLeft(shift) : numerator)
@@ -236,6 +243,8 @@ final class LongDouble {
     // Append a sticky bit, which is set if the division left a remainder.
     BigInteger exact = divided[0].shiftLeft(1);
     exact = divided[1].signum() == 0 ? exact : exact.setBit(0);
+    // Drop all but the top 64 bits, so that the value is `mantissa * 2^exponent`. A subnormal
+    // number loses more bits, because its exponent can't go any lower.
     int drop = exact.bitLength() - PRECISION;
     int exponent = drop - shift - 1;
     if (exponent < MIN_EXPONENT) {
@@ -243,6 +252,7 @@ final class LongDouble {
       exponent = MIN_EXPONENT;
     }
     BigInteger mantissa = exact.shiftRight(drop);
+    // Round up if the dropped bits are more than half, or exactly half and the mantissa is odd.
     boolean half = exact.testBit(drop - 1);
     boolean more = exact.getLowestSetBit() < drop - 1;
     if (half && (more || mantissa.testBit(0))) {

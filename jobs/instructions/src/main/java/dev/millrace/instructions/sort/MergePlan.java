@@ -91,7 +91,8 @@ final class MergePlan implements StagePlan {
   }
 
   /// Returns the smallest group size that does not add another stage. This leaves the most memory
-  /// for each run.
+  /// for each run. For example, if there are 400 runs and 128 fit into memory, two stages are
+  /// needed in any case, so each merges groups of 20.
   ///
   /// @param wantedBytes the memory needed to merge all runs at once
   private int runsPerGroup(int runs, long wantedBytes) {

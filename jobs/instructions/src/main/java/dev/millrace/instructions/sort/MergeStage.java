@@ -52,6 +52,8 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
   @Override
   public Bytes run(int task, StageInput input, OutputStream output, TaskContext context)
       throws IOException {
+    // Tasks are numbered through the ranges of all groups. If the first group has three ranges,
+    // task 4 merges range 1 of the second group.
     int range = task;
     for (int group = 0; group < groups.size(); group++) {
       int ranges = groups.get(group).ranges();
@@ -121,6 +123,8 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
       }
       long size = sources.stream().mapToLong(Source::sizeBytes).sum();
       boolean last = groups.size() == 1;
+      // The last stage's output is the job's result, so it needs no key samples for a later stage.
+      // If only one run has lines in this range, they can be copied without parsing them.
       if (last && sources.size() == 1) {
         copy(sources.getFirst(), bytes, output);
         return Optional.of(new SortedPart(groupIndex, size, 0, List.of(), LinePrefix.NONE));
@@ -140,6 +144,8 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
       }
     }
 
+    /// Searches each run for the bytes that fall into this task's key range, using `bytes` as a
+    /// buffer. Runs without such bytes are left out.
     private List<Source> sources(byte[] bytes) {
       Optional<LinePrefix> low =
           range == 0 ? Optional.empty() : Optional.of(group.splitters().get(range - 1));

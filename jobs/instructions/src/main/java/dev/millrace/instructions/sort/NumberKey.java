@@ -42,7 +42,7 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
   /// @param integerDigits the number of digits before the point
   /// @param count the number of all digits, without zeros at the end; 0 for the number 0
   private record Digits(boolean negative, int first, int integerDigits, int count) {
-    /// The value of a digit plus 1; 0 after the last one.
+    /// The value of a digit plus 1; 0 after the last one. `index` doesn't count the decimal point.
     int digit(byte[] bytes, int index) {
       if (index >= count) {
         return 0;
@@ -76,6 +76,8 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
     }
   }
 
+  /// Locates the significant digits of a line's number. For `0012.500` these are `125`, with two
+  /// integer digits. For `1500` they are `15`, with four.
   private Digits number(byte[] bytes, int start) {
     int end = ends.next(bytes, start);
     int at = range.keyStart(bytes, start, end);
@@ -99,6 +101,8 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
       }
       last = last == at + 1 ? at : last;
     }
+    // If a non-zero fraction remains, count the digits without the point. Otherwise, drop the
+    // integer's trailing zeros too.
     if (last > at) {
       return new Digits(minus, first, integerDigits, last - first - 1);
     }

@@ -36,6 +36,9 @@ final class OrderCheck {
   private final Segment segment;
   private byte[] memory = {};
   private long position; // within the input
+
+  // Indexes in `memory`: the start of the previous line, the start of the current line, and the end
+  // of the bytes that have been read.
   private int previous;
   private int start;
   private int filled;
@@ -105,6 +108,10 @@ final class OrderCheck {
     return at;
   }
 
+  /// Reads more input, first moving the previous and the current line to the front if space is
+  /// short. Bytes before the segment are read with `readInput`, which doesn't count as progress.
+  ///
+  /// @return false at the end of the segment
   private boolean read() {
     long end = segment.offset() + segment.lengthBytes();
     if (position == end) {

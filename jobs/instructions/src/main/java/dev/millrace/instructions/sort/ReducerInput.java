@@ -48,6 +48,8 @@ final class ReducerInput implements KeySorter.Lines {
     target.write(buffer, 0, filled);
   }
 
+  /// Writes a line `count` times. If the copies fit into the buffer, they are made there by
+  /// repeatedly doubling what has already been copied.
   private void repeat(byte[] bytes, int from, int length, int count, OutputStream target)
       throws IOException {
     int total = length * count;

@@ -83,7 +83,8 @@ final class RunMerge {
     }
   }
 
-  /// Moves to the next line of the run that won.
+  /// Moves to the next line of the run that won, and computes that line's code. The last winner is
+  /// the run's previous line, so the new line is compared with that.
   private void advance(int index, RunReader run) {
     if (!run.next()) {
       differsAt[index] = NO_LINE;

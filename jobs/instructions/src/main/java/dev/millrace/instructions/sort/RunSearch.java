@@ -69,6 +69,8 @@ final class RunSearch {
       long middle = middle(place, from, to);
       reader.begin(List.of(slice(place, middle, part.sizeBytes())), windowBytes);
       reader.next(); // skip the rest of the line that contains the midpoint
+      // Probe the first line that begins after the midpoint. If none begins before `to`, only the
+      // first half of the range is left to search.
       if (!reader.next() || offset(place) >= to) {
         to = middle + 1;
       } else if (order.isBefore(memory, reader.start(), prefix)) {
@@ -93,6 +95,7 @@ final class RunSearch {
     return Optional.empty();
   }
 
+  /// Returns the offset of the reader's current line within the part.
   private long offset(Place place) {
     return reader.position() - place.offset();
   }

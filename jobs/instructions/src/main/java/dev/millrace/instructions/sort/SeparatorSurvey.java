@@ -16,6 +16,7 @@ final class SeparatorSurvey {
   /// Counts `count` copies of the line at `start`, which ends with a line feed.
   void add(byte[] bytes, int start, int count) {
     lines += bytes[start] == '\n' ? 0 : count;
+    // Count the fields between other common separators, unless the real separator turns up.
     int fields = 0;
     boolean inField = false;
     for (int at = start; bytes[at] != '\n'; at++) {

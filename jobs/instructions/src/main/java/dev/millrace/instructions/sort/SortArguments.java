@@ -116,6 +116,7 @@ final class SortArguments {
     for (KeyText.Typed key : keys) {
       order.add(key(key, key.options().isEmpty() ? globalOptions : key.options()));
     }
+    // Without -k, options such as -n apply to the whole line as the only key.
     if (order.isEmpty() && !globalOptions.comparesUnchangedText()) {
       KeyText.Typed line = new KeyText.Typed(0, 0, KeyRange.LINE_END, 0, globalOptions);
       order.add(key(line, globalOptions));

@@ -59,6 +59,9 @@ record SortedRun(List<Place> parts) {
     return runs;
   }
 
+  /// Whether `part` continues the same run as `before`. That is so if both are key ranges of the
+  /// same merge, or if the last line of `before` sorts before the first line of `part`. These two
+  /// lines may also be equal, unless duplicates still have to be removed.
   private static boolean follows(SortedPart before, SortedPart part, boolean unique) {
     if (part.group() != SortedPart.NO_GROUP && part.group() == before.group()) {
       return true;

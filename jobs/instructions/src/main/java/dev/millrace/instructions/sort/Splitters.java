@@ -40,6 +40,8 @@ final class Splitters {
     LinePrefix before = LinePrefix.NONE;
     long currentRangeBytes = 0;
     for (Weight weight : weights) {
+      // Start a new range once the current one is large enough, but never between equal keys, and
+      // not if the remaining bytes would fill only half a range or less.
       boolean differsFromPrevious = weight.prefix().compareTo(before) != 0;
       if (differsFromPrevious && currentRangeBytes >= rangeBytes && bytesLeft > rangeBytes / 2) {
         splitters.add(weight.prefix());

@@ -11,7 +11,10 @@ package dev.millrace.instructions.sort;
 /// @param fold whether lower case counts as upper case. Then `m` is a unit; `k` always is
 record UnitKey(LineEnds ends, KeyRange range, NumberKey number, boolean fold) implements SortKey {
   private static final String UNITS = "KMGTPEZY";
+
+  /// Added to the unit's rank, so that the word for a negated unit is still positive.
   private static final int UNIT_BIAS = 16;
+
   private static final int UNIT_BITS = 4;
 
   /// Low bits that never occur in the last word of a number, so that the unit word is not mistaken
@@ -22,6 +25,8 @@ record UnitKey(LineEnds ends, KeyRange range, NumberKey number, boolean fold) im
     return (long) (UNIT_BIAS + unit(bytes, start)) << UNIT_BITS | NOT_LAST;
   }
 
+  /// Returns the rank of the unit: 0 for none, 1 for K, 2 for M and so on. It is negated for a
+  /// negative number.
   private int unit(byte[] bytes, int start) {
     int end = ends.next(bytes, start);
     int at = range.keyStart(bytes, start, end);
