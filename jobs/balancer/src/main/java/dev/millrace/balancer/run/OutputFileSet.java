@@ -115,17 +115,17 @@ public final class OutputFileSet {
     }
     Manifest output = result.output();
     Set<VersionId> versions = new HashSet<>();
-    int nextExtent = 0;
+    int next = 0;
     for (TaskFile file : files) {
       if (!JobVersions.isFileOf(job, result.id(), file.version())
           || !versions.add(file.version())
-          || file.extents() > output.extents().size() - nextExtent
-          || output.part(nextExtent, file.extents()).sizeBytes() != file.sizeBytes()) {
+          || file.extents() > output.extents().size() - next
+          || output.part(next, file.extents()).sizeBytes() != file.sizeBytes()) {
         return false;
       }
-      nextExtent += file.extents();
+      next += file.extents();
     }
-    return nextExtent == output.extents().size();
+    return next == output.extents().size();
   }
 
   /// Returns the files to publish for a completed job.
@@ -135,11 +135,11 @@ public final class OutputFileSet {
     List<PublishedFile> files = new ArrayList<>();
     for (TaskResult result : results) {
       List<Extent> extents = result.output().extents();
-      int nextExtent = 0;
+      int next = 0;
       for (TaskFile file : FileTable.read(result.state())) {
-        Check.that(file.extents() <= extents.size() - nextExtent, "task %s lacks extents", result.id());
-        Manifest manifest = result.output().part(nextExtent, file.extents());
-        nextExtent += file.extents();
+        Check.that(file.extents() <= extents.size() - next, "task %s lacks extents", result.id());
+        Manifest manifest = result.output().part(next, file.extents());
+        next += file.extents();
         files.add(
             new PublishedFile(
                 key(job.spec().outputKey(), file),
@@ -151,7 +151,7 @@ public final class OutputFileSet {
                     job.sessionKey(),
                     Optional.of(job.id()))));
       }
-      Check.that(nextExtent == extents.size(), "task %s has %d extents", result.id(), extents.size());
+      Check.that(next == extents.size(), "task %s has %d extents", result.id(), extents.size());
     }
     return files;
   }
