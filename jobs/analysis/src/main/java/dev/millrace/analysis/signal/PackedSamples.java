@@ -1,6 +1,7 @@
 package dev.millrace.analysis.signal;
 
-/// Reads the samples of an uncompressed WFDB signal file, in any such [WfdbFormat].
+/// Reads the samples of an uncompressed WFDB (PhysioNet waveform) signal file. [WfdbFormat]
+/// describes the bit layout of each format.
 final class PackedSamples implements SampleInput {
   private final ByteInput bytes;
   private final WfdbFormat format;
@@ -44,6 +45,7 @@ final class PackedSamples implements SampleInput {
 
   @Override
   public void read(int[] samples, int wanted) {
+    // Copy any buffered 16-bit samples in bulk, and then read the rest one at a time.
     for (int i = format == WfdbFormat.BITS_16 ? bytes.readShorts(samples, wanted) : 0;
         i < wanted;
         i++) {
@@ -62,6 +64,8 @@ final class PackedSamples implements SampleInput {
     return sample;
   }
 
+  /// Reads two 12-bit samples from three bytes, or three 10-bit samples from four bytes. `PAIRS`
+  /// and `SPLIT_TRIPLES` store the last sample in two separate pieces, which are joined here.
   private void readGroup() {
     samplesLeftInGroup = format == WfdbFormat.PAIRS ? 2 : 3;
     int word = bytes.readSigned(samplesLeftInGroup + 1);

@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 
-/// Reads the first 30 seconds of some channels in order to classify them. Each channel starts where
-/// its value first changes, because sensors are often attached after the recording starts.
+/// Collects 30 seconds of samples from some channels of a recording, so that `ChannelRoles` can
+/// tell ECG leads, vital signs and other waveforms apart. Each channel's samples start where its
+/// value first changes, because sensors are often attached after the recording starts.
 final class Preview implements SignalReader.Frames {
   private static final double SECONDS = 30;
   private static final double LONGEST_WAIT_SECONDS = 3600;

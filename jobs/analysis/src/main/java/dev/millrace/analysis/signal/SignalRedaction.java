@@ -12,8 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
-/// Blanks the parts of WFDB records and EDF files that identify the patient. The analysis does not
-/// use those parts, and file sizes are unchanged.
+/// Blanks the parts of WFDB records and EDF files that identify the patient, so that a recording
+/// can be analysed on a PC outside the cluster. The analysis does not use those parts, and file
+/// sizes are unchanged.
 public final class SignalRedaction {
   /// The offsets of the `patient` and `recording` fields in an EDF header.
   private static final int IDENTITY_FROM = 8;
@@ -73,6 +74,8 @@ public final class SignalRedaction {
                 .matcher(text)
                 .replaceAll(it -> " ".repeat(it.group().length()))
                 .getBytes(ISO_8859_1));
+    // Blanking must not change the header's meaning. If it does, `COMMENT` and the parser disagree
+    // about which lines are comments.
     if (!WfdbHeader.read(blanked).equals(header)) {
       throw new UnreadableTableException(
           file.name(), "its comments are not clear", "analyse it in the cluster");
@@ -80,6 +83,8 @@ public final class SignalRedaction {
     return blanked;
   }
 
+  /// A view of an EDF file that blanks bytes as they are read: the patient field, the recording
+  /// field except for its start date, and the annotations except for each data record's time.
   private record BlankedEdf(Source file, EdfHeader header) implements Source {
     @Override
     public String name() {
@@ -104,6 +109,7 @@ public final class SignalRedaction {
       }
       long step = header.recordBytes();
       if (step > 0) {
+        // Start at the data record that contains `position`, or at the first one.
         long first = header.bytes() + Math.max(0, position - header.bytes()) / step * step;
         for (long record = first; record < read.end(); record += step) {
           blankAnnotations(read, record);

@@ -77,6 +77,9 @@ public final class Signals {
     }
   }
 
+  /// Analyses the channels. A recording that has only vital signs is analysed as a table. In any
+  /// other recording, the vital signs are analysed first, and all channels are then read again by
+  /// `Waveforms`. That second pass counts the rows, so the counts from the first are discarded.
   private static void analyseChannels(
       String file, SignalReader reader, Template given, Output output, Findings findings)
       throws IOException {
@@ -136,6 +139,7 @@ public final class Signals {
     report.warningInfo().forEach(findings::warn);
     report.persons().forEach(findings::addPerson);
     for (Report.Chart chart : report.charts()) {
+      // Reserve this chart's file name, so that the waveform charts don't reuse it.
       findings.chartFile();
       findings.addChart(chart);
     }
@@ -164,6 +168,8 @@ public final class Signals {
     }
   }
 
+  /// Adds the signal files that a WFDB header lists. For the main header, it also adds the header
+  /// and signal files of each segment (a consecutive part of the record).
   private static void addParts(Recording recording, Source file, Set<String> names) {
     WfdbHeader header;
     try {
@@ -182,7 +188,8 @@ public final class Signals {
     }
   }
 
-  /// Makes channel names unique by appending ` (2)`, ` (3)` and so on.
+  /// Makes channel names unique by appending ` (2)`, ` (3)` and so on. The names of the two charts
+  /// that the ECG analysis adds are reserved.
   private static List<Channel> withUniqueNames(List<Channel> channels) {
     Set<String> taken = new HashSet<>(List.of(EcgAnalysis.BEATS, EcgAnalysis.RATE));
     List<Channel> renamed = new ArrayList<>();

@@ -44,13 +44,19 @@ final class Waveforms implements SignalReader.Frames {
   private final int[] leads;
   private final double leadHertz;
   private final @Nullable EcgAnalysis ecg;
+
+  /// The number of samples per lead that `ecg` has received, including those skipped as missing.
   private long leadSamples;
 
   /// The time at which the next frame is due.
   private double nextFrameSeconds;
 
   private final double[] times = new double[BATCH_ROWS];
+
+  /// The current batch, indexed by channel and then by row. A cell is NaN if its value is missing,
+  /// and `FrameRows.NO_SAMPLE` if a slower channel has no sample at that row's time.
   private final double[][] cells;
+
   private int rowsInBatch;
 
   /// @param vitalSigns the statistics of the vital signs, or an empty map if they could not be
@@ -118,6 +124,7 @@ final class Waveforms implements SignalReader.Frames {
 
   @Override
   public void frames(double[] seconds, double[][] columns, int count) throws IOException {
+    // Take the frames one by one if they must be checked or follow a gap. Otherwise copy in bulk.
     if (mayRejectRows || seconds[0] - nextFrameSeconds > minGapSeconds) {
       SignalReader.Frames.super.frames(seconds, columns, count);
       return;

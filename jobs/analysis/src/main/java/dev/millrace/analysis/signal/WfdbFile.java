@@ -95,7 +95,8 @@ final class WfdbFile {
     }
   }
 
-  /// Whether [#readColumns] can read this file.
+  /// Whether the faster [#readColumns] can read this file: it stores values instead of differences,
+  /// and each signal has one sample per frame and no skew.
   boolean hasPlainFrames() {
     return !storesDifferences
         && Stream.of(signals)

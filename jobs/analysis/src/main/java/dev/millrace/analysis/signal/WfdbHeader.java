@@ -86,6 +86,8 @@ record WfdbHeader(
     try {
       String[] fields = lines.isEmpty() ? new String[0] : lines.getFirst().split("\\s+", -1);
       require(fields.length >= 2);
+      // The first line is `name[/segments] signals [frequency [frames [time [date]]]]`. A slash
+      // means that the following lines describe segments instead of signals.
       int slash = fields[0].indexOf('/');
       int count = Integer.parseInt(slash < 0 ? fields[1] : fields[0].substring(slash + 1));
       double hertz = fields.length > 2 ? Double.parseDouble(fields[2].split("[/(]", -1)[0]) : 250;
@@ -126,6 +128,9 @@ record WfdbHeader(
     return new Segment(fields[0], frames);
   }
 
+  /// Parses a signal line. Its fields are the file (0), format (1), gain (2), resolution (3), ADC
+  /// zero (4), initial value (5), checksum (6), block size (7) and name (8). All but the first two
+  /// are optional.
   private static Signal signal(String file, String[] fields, int number) {
     require(fields.length >= 2);
     Matcher format = FORMAT.matcher(fields[1]);
@@ -184,6 +189,7 @@ record WfdbHeader(
     return text == null ? absent : Long.parseLong(text);
   }
 
+  /// Throws the exception that `read` turns into an error message about the current line.
   private static void require(boolean valid) {
     if (!valid) {
       throw new NumberFormatException();

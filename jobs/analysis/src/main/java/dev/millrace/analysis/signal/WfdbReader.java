@@ -233,6 +233,8 @@ final class WfdbReader implements SignalReader {
     return files;
   }
 
+  /// Adds a header's signals to the channels. A signal that an earlier segment also has must keep
+  /// its rate and unit, and its channel gets the finer of the two resolutions.
   private void addChannels(WfdbHeader segment) {
     List<Key> keys = keys(segment.signals());
     for (int i = 0; i < keys.size(); i++) {

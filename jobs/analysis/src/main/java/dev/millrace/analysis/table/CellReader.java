@@ -46,7 +46,11 @@ final class CellReader {
   private final boolean numeric;
   private final double min;
   private final double max;
+
+  /// The values that always mean a loose sensor. A code that is also a possible reading and depends
+  /// on other columns (`noSignalWith`) is left for `CleanedRowSink` to decide.
   private final double[] noSignal;
+
   private final Cells.State outOfRangeState;
   private final Cells.State unparsedTextState;
   private final String unit;
@@ -93,6 +97,8 @@ final class CellReader {
             && column.outside().isEmpty();
     this.oxygen = column.news2().equals(Optional.of(Column.Parameter.OXYGEN));
     this.oxygenUnit = OxygenUnit.of(column);
+    // Convert the range to positive scaled integers, rounding inward. Very low pulse rates are
+    // excluded too, because they may be a monitor's status codes.
     long low = Math.clamp(Math.round(min * EvenRows.SCALE), 1, Integer.MAX_VALUE);
     long high = Math.clamp(Math.round(max * EvenRows.SCALE), 0, Integer.MAX_VALUE);
     this.lowestOrdinary =
@@ -166,6 +172,9 @@ final class CellReader {
     }
   }
 
+  /// Reads a cell that isn't a plain number. In a text column, `meaning` is the value that the text
+  /// stands for in NEWS2, or NaN. In a numeric column, a number followed by the field's own unit,
+  /// such as `72 bpm`, is read as that number.
   private void readText(String text, Cells into) {
     Optional<Column.Parameter> parameter = field.column().news2();
     double meaning =
@@ -188,6 +197,9 @@ final class CellReader {
     }
   }
 
+  /// Reads any other text in a numeric column. It may be a list of numbers, such as `65;85`. If the
+  /// field has a normal range, it may also be a marked number (`78*`), a bound (`<70`), or a word
+  /// for an off-scale reading or an alarm (`LO`, `VFIB`).
   private void readNonNumericText(String text, Cells into) {
     List<String> numbers = Field.numbers(text);
     if (!numbers.isEmpty() && into.size() + numbers.size() <= MAX_CELLS_OF_ROW) {

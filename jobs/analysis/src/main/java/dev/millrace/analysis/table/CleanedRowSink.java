@@ -53,7 +53,10 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
   private List<Reading> rows = new ArrayList<>();
 
   private List<Moments> moments = new ArrayList<>();
+
+  /// The index in `rows` of the first row of the moment that is still being collected.
   private int momentStart;
+
   private int blockBytes;
   private int rowCount;
   private long damaged;
@@ -114,6 +117,8 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
     append(row, 1);
   }
 
+  /// Adds a group of evenly spaced rows, each a moment of its own. `first` is the row before them,
+  /// which has already been passed to `add`.
   @Override
   public void addFollowing(Reading first, EvenRows following) throws IOException {
     endMoment();
@@ -146,6 +151,8 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
     }
   }
 
+  /// Completes the current moment. Checks that compare one sensor with another are done here,
+  /// because the two values may be in different rows of the moment.
   private void endMoment() throws IOException {
     for (int i = momentStart; i < rows.size(); i++) {
       pulseCodes.add(rows.get(i));

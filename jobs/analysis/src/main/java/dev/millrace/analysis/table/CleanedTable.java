@@ -73,6 +73,8 @@ final class CleanedTable {
 
   private void writeBlock(List<String> labels, EvenRows rows, TimeWriter times, OutputStream out)
       throws IOException {
+    // All rows have the same labels (person and key cells), so format them once. `prefix` begins
+    // with a comma and ends with a line break, which is overwritten in each row.
     var quoted = new ByteArrayOutputStream();
     CsvWriter csv = new CsvWriter(quoted).text("");
     labels.forEach(csv::text);
@@ -147,7 +149,8 @@ final class CleanedTable {
   }
 
   /// Writes the item's value and unit, and returns the number of cells consumed. A blood pressure
-  /// has several.
+  /// has several fields, which are joined as in `120/80`. Several numbers of the same field are
+  /// joined as in `65;85`.
   private int writeItem(CsvWriter csv, Cells cells) {
     var value = new StringJoiner(cells.size() > 1 && cells.field(0) == cells.field(1) ? ";" : "/");
     int count = 0;

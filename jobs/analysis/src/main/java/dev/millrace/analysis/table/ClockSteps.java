@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - If no earlier rows cover those times, parts of the file are merely out of order.
 /// - If earlier rows have the same times and values, two exports overlap.
-/// - If they have the same times but other values, the clock was set back. A new stretch begins.
+/// - If they have the same times but other values, the clock was set back. A new *stretch* begins,
+///   which is a section of the recording that is sorted separately.
 ///
 /// Rows that fall between earlier ones (02:00:30, 02:01:30 and so on) are simply sorted, because a
 /// database can export rows in any order. Waveform samples are never interleaved like that, so in a
@@ -60,12 +61,22 @@ final class ClockSteps {
   /// probes).
   private static final class Step {
     final long line;
+
+    /// The time of the last row before the step.
     final long fromMicros;
+
     final long[] micros = new long[MAX_PROBES];
     final int[] hashes = new int[MAX_PROBES];
+
+    /// The fields in which the probes have values. Only earlier rows that share one are compared.
     final BitSet fields = new BitSet();
+
+    /// The probes whose values equal those of an earlier row at or near their time.
     final BitSet repeated = new BitSet();
+
+    /// The probes that have exactly the time of an earlier row.
     final BitSet sameTime = new BitSet();
+
     int probes;
     long earlierRows;
 
@@ -118,6 +129,8 @@ final class ClockSteps {
     state.lastMicros = row.micros();
     state.rows++;
     state.rowsInOrder++;
+    // Record the rows after a step as probes, as long as they lie within the time that is repeated.
+    // The step is kept for examination once enough rows have followed it in order.
     Step step = state.pendingStep;
     if (step != null && state.rowsInOrder <= MAX_PROBES) {
       if (row.micros() <= step.fromMicros) {
@@ -181,6 +194,7 @@ final class ClockSteps {
       return false;
     }
     lastSeries = null;
+    // Compare each step's probes with the rows from earlier in the file that cover the same times.
     rows.forEach(row -> {
       for (Step step : state(row).steps) {
         if (row.line() < step.line

@@ -82,6 +82,9 @@ final class Duplicates implements ExternalSort.Sink {
       if (notCompared.contains(cell.field())) {
         continue;
       }
+      // A cell adds something if its field has no cell yet, or has only an unusable one. It is a
+      // conflict if it differs from a usable value, unless it is just missing. The first row may
+      // have several numbers in one field, and matching any of them is enough.
       if (before == null || (cell.state().kept() && !before.state().kept())) {
         added.add(cell);
       } else if (cell.state() != State.MISSING
@@ -164,6 +167,7 @@ final class Duplicates implements ExternalSort.Sink {
           "correct one, or change duplicates.conflict in the template");
     } else {
       changeLog.logConflict(row.line(), earlier.line(), text(row));
+      // The report must mention any abnormal values that are lost with this row.
       List<Cell> lost =
           row.cells().list().stream()
               .filter(cell -> !cell.equals(keptCellsByField.get(cell.field())))

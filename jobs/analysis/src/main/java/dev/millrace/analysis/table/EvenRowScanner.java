@@ -91,6 +91,9 @@ final class EvenRowScanner {
         fields, Arrays.copyOf(values, (count - 1) * fields.length), step / 2, step / 2);
   }
 
+  /// Fills `constants` and `separator` from the validated row. Returns false if that row is
+  /// unsuitable for the fast path: its text must be plainly separated cells in header order, with
+  /// no undecodable bytes, and each of its parsed cells must be a valid number.
   @SuppressWarnings("ReferenceEquality") // Another list means that the columns were rearranged.
   private boolean learnRowPattern(Table.Row row, Cells cells) {
     Rows.Line line = row.line();
@@ -116,6 +119,8 @@ final class EvenRowScanner {
     return next == cells.size() && separator != decimalMark;
   }
 
+  /// Parses a line, storing its time in `stamp` and appending its numbers to `values`. Returns
+  /// false if the line doesn't follow the learned pattern.
   private boolean read(String text) {
     if (size + readers.length > values.length) {
       values = Arrays.copyOf(values, 2 * (size + readers.length));
@@ -177,6 +182,7 @@ final class EvenRowScanner {
     if (stamp == DateText.NONE || time.indexOf('"') >= 0) {
       return -1;
     }
+    // Cache this minute if the text is a plain ISO time that the parser took at face value.
     if (end - from == ISO_CHARS
         && DateText.parseIso(time) == stamp >> 1
         && seconds(text, end) > 0) {

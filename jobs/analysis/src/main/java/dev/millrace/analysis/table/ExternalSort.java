@@ -35,6 +35,9 @@ final class ExternalSort {
   private final List<Reading> batch = new ArrayList<>();
   private final List<Run> runs = new ArrayList<>();
   private long batchBytes;
+
+  /// The number of rows written straight to the current run. It starts at the threshold, so that
+  /// the first row begins a run.
   private long rowsInOrder = MIN_ORDERED_ROWS;
 
   /// Receives readings in order.
@@ -54,7 +57,10 @@ final class ExternalSort {
   /// be read any number of times.
   private final class Run implements Sink {
     final EncryptedSpool spool = output.scratch();
+
+    /// 0 for a new run. Merging `FAN_IN` runs of one level gives a run of the next level.
     final int level;
+
     private ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
     private @Nullable DataInputStream in;
     private long count;
@@ -137,6 +143,7 @@ final class ExternalSort {
       runs.getLast().add(reading);
       rowsInOrder += following == null ? 1 : 1 + following.count();
     } else if (following != null) {
+      // An out-of-order block is taken apart, and its rows are added one by one.
       emit(reading, this::add);
     } else {
       batch.add(reading);
@@ -164,6 +171,7 @@ final class ExternalSort {
         && other != null
         && other.head().person().equals(head.person())
         && other.head().micros() <= rows.micros(rows.count() - 1)) {
+      // Emit only the head. The block's first row becomes the new head, and carries the rest.
       sink.add(head.withFollowing(null));
       run.last = head.followingRow(rows, 0).withFollowing(rows.withoutFirst());
       return true;

@@ -81,6 +81,8 @@ final class RejectedRowInspector {
       double seconds = field.use() == Field.Use.SECOND_INTERVALS ? value : value / 1000;
       return seconds > 0 && (seconds < 0.6 || seconds > 1.2);
     }
+    // A pulse of 0 may be a cardiac arrest instead of a loose sensor. A text cell's number is the
+    // value that it stands for in the NEWS2 early warning score, where 0 is normal.
     return switch (cell.state()) {
       case OFF_SCALE -> true;
       case MISSING, IMPOSSIBLE -> false;

@@ -100,6 +100,9 @@ final class RoundedTimes implements ExternalSort.Sink {
     surplus = 0;
   }
 
+  /// Updates the surplus with the rows of the current timestamp, and decides as many held-back rows
+  /// as possible. `stepMicros` is the distance from the previous timestamp, and `nextStepMicros`
+  /// the distance to the next.
   private void endTimestamp(long nextStepMicros) throws IOException {
     double expectedSamples = clock.samplesIn(stepMicros + nextStepMicros) / 2;
     stepMicros = nextStepMicros;
@@ -110,6 +113,8 @@ final class RoundedTimes implements ExternalSort.Sink {
     }
     waiting.addAll(rowsOfTimestamp);
     rowsOfTimestamp.clear();
+    // Drop held-back rows while the surplus is above one. After more than `MAX_TIES` timestamps in
+    // a row with a surplus of one, a surplus of exactly one is enough.
     ties = surplus > 1 - TOLERANCE ? ties + 1 : 0;
     while (!possibleDuplicates.isEmpty()
         && surplus > 1 + (ties > MAX_TIES ? -TOLERANCE : TOLERANCE)) {

@@ -69,8 +69,15 @@ final class RowReader {
   private final int[] labelColumns;
   private final int[] columns;
   private final char decimalMark;
+
+  /// Whether the time is in one column of its own, and evenly spaced texts in it always mean evenly
+  /// spaced times. The fast path requires this.
   private final boolean linearClock;
+
+  /// The readers for each entry of `columns`, one per field. A blood pressure column such as
+  /// `120/80` has several fields.
   private final CellReader[][] columnReaders;
+
   private final Map<Header.Item, CellReader[]> itemReaders = new HashMap<>();
   private final Map<Header.Item, String> channels = new HashMap<>();
 
@@ -184,6 +191,8 @@ final class RowReader {
     return new Valid(line.number(), line.text(), series, stamp, cells);
   }
 
+  /// Reads one cell. With several readers, the cell is a blood pressure such as `120/80` or
+  /// `120;80`, and each reader gets one part. A cell that can't be split goes to the first reader.
   private static void read(String text, CellReader[] readers, Cells into) {
     List<String> parts = readers.length == 1 ? List.of() : Field.pressures(text);
     parts = readers.length > 1 && parts.isEmpty() ? Field.numbers(text) : parts;

@@ -199,6 +199,10 @@ public final class TableAnalysis {
     }
   }
 
+  /// Adds a row and the block of evenly spaced rows that follows it. If possible, the block is
+  /// sorted as a unit, and the counters and the time reader are advanced to its last row. Its rows
+  /// are instead parsed again one by one if the first row is rejected, if their spacing counts as a
+  /// gap, or if `clockSteps` needs to see each of them.
   private void addToSort(RowReader.Continued rows) throws IOException {
     Reading first = accept(rows.first());
     if (first != null) {
@@ -372,6 +376,8 @@ public final class TableAnalysis {
     }
     Predicate<Field> wave = field -> field.use() == Field.Use.LEAD || field.use() == Field.Use.WAVE;
     boolean waves = fields.indexesWhere(wave).length > 0;
+    // Second 0 of the charts is the earliest row, except in a table of vital signs without calendar
+    // dates, or of RR intervals without times. Those keep their own time origin.
     var timeline =
         new Timeline(
             times.hasCalendar()

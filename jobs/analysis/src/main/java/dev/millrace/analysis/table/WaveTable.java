@@ -136,6 +136,9 @@ final class WaveTable implements Algorithm {
     }
   }
 
+  /// Handles the step of `micros` from one timestamp to the next. If it is a gap, the samples that
+  /// would have fitted in it, less the rows that the earlier timestamp had, are skipped as missing.
+  /// A single NaN marks the gap in each chart.
   private void fillGap(long micros) throws IOException {
     if (!sampling.isGap(micros, stepMicros, rowsAtLastTimestamp)) {
       stepMicros = micros > 0 ? micros : stepMicros;

@@ -42,6 +42,8 @@ public record Column(
     TEXT
   }
 
+  /// What happens to an impossible value. `FLAG` keeps it and reports it, `DROP` discards the
+  /// value, and `REJECT` discards its whole row.
   public enum Outside {
     FLAG,
     DROP,

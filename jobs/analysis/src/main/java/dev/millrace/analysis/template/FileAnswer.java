@@ -8,6 +8,9 @@ public record FileAnswer(String match, String setting, String value) {
   /// Whether `match` fits the end of a path. For example, `bed*.csv` applies to `ward/bed7.csv`,
   /// but not to `ward/oldbed7.csv`.
   public boolean appliesTo(String path) {
+    // Match the literal parts between the stars from right to left. The added slashes make the
+    // first part match only at the start of a file or folder name. `end` is where the most recently
+    // matched part begins, or -1 if it wasn't found.
     String[] parts = ("/" + match).split("\\*", -1);
     String text = "/" + path;
     if (!text.endsWith(parts[parts.length - 1])) {

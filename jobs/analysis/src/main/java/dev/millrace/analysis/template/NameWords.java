@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /// Works out which vital sign a column name refers to, by splitting the name into known words and
 /// mapping each to a `Term`. Manufacturers join words in many ways and add their own, as in
-/// `NOM_PULS_OXIM_SAT_O2` or `noninvasivesystolic`. See decision 93.
+/// `NOM_PULS_OXIM_SAT_O2` or `noninvasivesystolic`. See
+/// `docs/decisions/0093-column-recognition.md`.
 ///
 /// @param understood whether all words were recognized
 public record NameWords(Set<Term> terms, boolean understood) {
@@ -95,6 +96,8 @@ public record NameWords(Set<Term> terms, boolean understood) {
         ONE_LETTER_PART
             .matcher(text)
             .replaceAll(match -> match.group(1) + PARTS.get(Column.normalizeName(match.group(2))));
+    // Correct FiO2 spelled with a zero. Then replace a name that is only "beat to beat", perhaps
+    // with a unit of time, by `bbi`, a known word for the intervals between heartbeats.
     text = text.replaceAll("(?i)fi02", "fio2");
     text =
         text.replaceFirst(
@@ -114,6 +117,8 @@ public record NameWords(Set<Term> terms, boolean understood) {
 
   /// Resolves the words whose meaning depends on the others. For example, an `INSPIRED` word
   /// together with oxygen means supplied oxygen, and with anything else it rules out a vital sign.
+  /// A `VENTILATOR` word means the same with oxygen, and otherwise counts as unrecognized. So does
+  /// a `SITE` word such as `wrist`, which also rules out a body temperature.
   private NameWords inContext() {
     Set<Term> resolved = EnumSet.copyOf(terms);
     resolved.removeAll(Set.of(Term.INSPIRED, Term.VENTILATOR, Term.SITE));
@@ -182,6 +187,9 @@ public record NameWords(Set<Term> terms, boolean understood) {
         pressurePrefix() + "Mean");
   }
 
+  /// Recognizes the respiratory rate (`RESP`), the pulse or the heart rate (`HR`), in that order.
+  /// The word "pulse" doesn't count in "pulse oximetry" or "pulse pressure", unless the name also
+  /// mentions a rate. A name that is only "bpm" means the heart rate.
   private Optional<String> rateName() {
     boolean oximetry = has(Term.OXIMETRY) && !has(Term.RATE, Term.BPM);
     return when(has(Term.BREATH) || (has(Term.RR) && !has(Term.HEART_RATE)), "RESP")
@@ -214,12 +222,14 @@ public record NameWords(Set<Term> terms, boolean understood) {
         || (has(Term.BLOOD) && has(Term.PRESSURE));
   }
 
-  /// Returns the prefix of the standard names for this kind of blood pressure.
+  /// Returns the prefix of the standard names for this kind of blood pressure: `NBP` for a
+  /// non-invasive (cuff) pressure, `ABP` for an arterial one, and `BP` if the name doesn't say.
   public String pressurePrefix() {
     return has(Term.CUFF) ? "NBP" : has(Term.ARTERIAL) ? "ABP" : "BP";
   }
 
-  /// Whether the name may refer to RR intervals.
+  /// Whether the name may refer to RR intervals, the times between heartbeats. `RR` can also mean
+  /// the respiratory rate.
   public boolean mayMeanRrIntervals() {
     return !has(Term.BREATH, Term.MEAN, Term.OTHER)
         && (has(Term.RR, Term.BEAT_INTERVAL)

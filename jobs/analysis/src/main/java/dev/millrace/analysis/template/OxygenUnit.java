@@ -29,6 +29,9 @@ public enum OxygenUnit {
   private final Pattern words;
   private final double factor;
 
+  /// @param words matches the unit in a lower-case heading without spaces or punctuation. The empty
+  ///   pattern of `UNKNOWN` matches anything, so that constant must come last
+  /// @param factor converts an amount to litres per minute if it is a flow, or else to percent
   OxygenUnit(String symbol, String words, double factor) {
     this.symbol = symbol;
     this.words = Pattern.compile(words);
@@ -82,7 +85,8 @@ public enum OxygenUnit {
     return amount == 0 || (converted > MIN_PERCENT && converted <= (isPressure() ? 110 : 100));
   }
 
-  /// Whether an amount is more than room air.
+  /// Whether an amount is more than room air. Without a unit, any positive amount is, except about
+  /// 21 or 0.21, which is room air as a percentage or a fraction.
   public boolean isSupplemental(double amount) {
     if (this == UNKNOWN) {
       return amount > 0

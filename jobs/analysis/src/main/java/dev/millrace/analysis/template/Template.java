@@ -60,6 +60,8 @@ public record Template(
   }
 
   /// The columns of a table with one row for each measurement.
+  ///
+  /// @param channel the column that says what was measured, with cells such as `HR` and `SpO2`
   public record Measurements(
       Optional<String> channel, Optional<String> value, Optional<String> unit) {}
 
@@ -78,7 +80,10 @@ public record Template(
   ///
   /// @param name the method; if absent, it is chosen according to the recording
   /// @param lead the ECG lead to analyse
-  /// @param spo2Scale the NEWS2 SpO2 scale, 1 or 2
+  /// @param gapSeconds the longest time between two values that doesn't count as a gap
+  /// @param leastEpisodeSeconds how long values must be abnormal to be listed as an episode
+  /// @param gridSeconds the time step to which the vital signs are resampled in `grid.csv`
+  /// @param spo2Scale the SpO2 scale of NEWS2 (National Early Warning Score 2), 1 or 2
   /// @param cleaned false to omit `cleaned.csv`
   /// @param script a lab's stored script, which runs after the built-in algorithm
   /// @param environment the stored environment for that script
@@ -156,6 +161,7 @@ public record Template(
   ///
   /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT
   public Template withAnswer(FileAnswer answer) {
+    // Apply the setting once only to validate it.
     var _ = withFiles(List.of()).withAnswer(answer.setting(), answer.value());
     return withFiles(Stream.concat(files.orElse(List.of()).stream(), Stream.of(answer)).toList());
   }

@@ -56,12 +56,15 @@ public final class TemplateJson {
     return new String(RecordJson.bytes(template), UTF_8);
   }
 
-  /// Encodes a template as a job argument: its name if it is one of `BuiltIn.KNOWN_BY_NAME`, and
-  /// otherwise its JSON.
+  /// Encodes a template as a job argument: its name if it is a built-in template that older nodes
+  /// also know, and otherwise its JSON.
   public static String toJobArgument(Template template) {
     return BuiltIn.KNOWN_BY_NAME.contains(template) ? template.name() : compact(template);
   }
 
+  /// Returns the template with one setting changed, by editing its JSON fields and parsing them
+  /// again, which also validates the value. `setting` is a top-level field (`person`), a nested
+  /// field (`clock.format`), or `columns.NAME`, whose value says which vital sign that column is.
   static Template withSetting(Template template, String setting, String value) {
     Map<String, Object> fields = RecordJson.fields(template);
     String[] path = setting.split("\\.", 2);

@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
 /// Recognizes the many spellings of common measurement units in column headings, and maps each to
 /// one canonical form. For example, `bpm` and `per min` both become `/min`.
 public final class Units {
+  /// Matches the canonical spellings. The last alternative matches a date or time format that a
+  /// heading gives in place of a unit, such as `hh:mm:ss`.
   private static final Pattern KNOWN =
       Pattern.compile(
           "l?/min|%|°[cf]|k|mmhg|kpa|cmh2o|hz|[mμ]?v|mg/dl|mmol/l|kg|lbs?|cm|ml|[mμn]?s|min|h|days|[hmsdy:./-]{5,}");

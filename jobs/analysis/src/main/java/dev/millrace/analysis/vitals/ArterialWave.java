@@ -56,7 +56,9 @@ public final class ArterialWave {
     }
   }
 
-  /// Whether a wave with this name and unit is an arterial pressure in mmHg.
+  /// Whether a wave with this name and unit is an arterial pressure in mmHg. The name must mention
+  /// a blood pressure, but not one part of it (such as systolic), a cuff, or a word that suggests
+  /// something else (such as `alarm`). If there is no unit, the whole name must be recognized.
   public static boolean isArterialPressure(String name, String unit) {
     NameWords words = NameWords.of(name);
     return words.mentionsBloodPressure()

@@ -12,8 +12,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The non-empty cells of one row. They are stored in two arrays instead of as objects, because a
-/// table may have billions. A cell with several numbers becomes several cells of the same field.
-/// Not thread-safe.
+/// table may have billions. Each cell belongs to a *field* (a vital sign or other item in the
+/// table), which is identified by its index. A cell with several numbers becomes several cells of
+/// the same field. Not thread-safe.
 public final class Cells {
   /// The result of checking a cell. `VALUE`, `FLAGGED` (out of range, but kept), `INFERRED` and
   /// `TEXT` cells are kept. The others are missing or dropped.

@@ -121,6 +121,8 @@ public final class ChartedTexts {
         .findFirst();
   }
 
+  /// Checks the cell at `index` for an alarm if it is in a note column, or for an amount of oxygen
+  /// if it is in an oxygen column.
   void add(long micros, Cells cells, int index) {
     int field = cells.field(index);
     if (noteFields.get(field)
@@ -129,6 +131,8 @@ public final class ChartedTexts {
       fieldsWithText.set(field);
       if (mentionsAlarm(cells.text(index))) {
         fieldsWithAlarm.set(field);
+        // Keep quoting the first alarm, and count this cell with it. The exception is the first
+        // mention of a cardiac arrest, which replaces a lesser alarm and restarts the count.
         alarm =
             Optional.of(
                 alarm

@@ -35,14 +35,20 @@ final class CombinedSigns {
 
   private final List<Column> columns;
   private final Timeline timeline;
+
+  /// The indexes of the columns that score points, sorted so that columns of the same NEWS2
+  /// parameter, such as `HR` and `PULSE`, are adjacent.
   private final int[] scoredFields;
 
   /// A lookup table for each field, giving the points for each value in tenths of its unit. It is
   /// empty for signs that are not scored.
   private final byte[][] bands;
 
+  // The points of each field's latest value, and the time of that value.
   private final int[] points;
   private final long[] valueMicros;
+
+  // For each trigger, how long the score has been at or above it without a break, and since when.
   private final long[] triggerDurationMicros = new long[TRIGGERS.size()];
   private final long[] triggerStartMicros = new long[TRIGGERS.size()];
 
@@ -176,6 +182,7 @@ final class CombinedSigns {
           score >= TRIGGERS.get(i).points ? triggerDurationMicros[i] + micros : 0;
       if (triggerDurationMicros[i] >= TRIGGERS.get(i).micros
           && (i > worstTrigger || (i == worstTrigger && triggerDurationMicros[i] > worstMicros))) {
+        // List the contributing signs when a period first becomes the worst, not as it grows.
         if (i != worstTrigger || triggerStartMicros[i] != worstFromMicros) {
           worstSigns =
               IntStream.of(scoredFields)

@@ -44,7 +44,10 @@ final class DataGaps {
   private final SignTables tables;
   private final Column column;
   private final Timeline timeline;
+
+  /// Whether the sign may be measured only occasionally, as a cuff pressure or a temperature is.
   private final boolean intermittent;
+
   private final boolean hasLimits;
   private final boolean temperature;
 
@@ -108,7 +111,8 @@ final class DataGaps {
 
   /// Records the last value before a period without values. The value is assumed to have persisted
   /// for that period, up to five minutes. It is reported if that would be long enough to reach a
-  /// severity `Threshold`.
+  /// severity `Threshold`, which combines a level with a duration, such as an SpO2 below 80% for 60
+  /// seconds.
   ///
   /// @param unseenMicros the length of the period without values
   void addValueBeforeGap(long micros, double value, long unseenMicros) {
@@ -134,7 +138,7 @@ final class DataGaps {
 
   /// Returns the gaps and unusable cells that were found, or empty if there is nothing to report.
   /// If a continuously monitored sign has no gap, an interval longer than `MAX_MONITORED_INTERVAL`
-  /// is reported as one.
+  /// is reported as one. No gap is reported for a temperature, or for a sign without limits.
   ///
   /// @param lastMicros the time of the person's last row
   /// @param detailed whether to list up to `MAX_OFF_SCALE_TEXTS` off-scale texts, instead of only

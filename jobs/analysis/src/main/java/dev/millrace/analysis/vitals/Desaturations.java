@@ -48,6 +48,9 @@ final class Desaturations {
 
   private long seconds;
   private double sum;
+
+  /// The time that has been added but not yet turned into one-second samples. It is negative if the
+  /// samples are ahead, because a partial second is rounded up.
   private long unsampledMicros;
 
   /// Counts the desaturations of one minimum depth.
@@ -62,6 +65,9 @@ final class Desaturations {
     }
 
     void add(double value, double mean) {
+      // `fallenSeconds` is how long the value has been at least `depth` below the baseline, and a
+      // desaturation is counted when it reaches 10. If all of the last 10 seconds were that far
+      // below the lowest of the three recent peaks, it jumps straight to 10.
       boolean underPeaks = recentMax <= lowestPeak - depth;
       long before = fallenSeconds;
       fallenSeconds =
@@ -122,7 +128,8 @@ final class Desaturations {
   }
 
   /// Tracks the rises and falls of at least `SWING_POINTS`, and records the peak at which each rise
-  /// turns into a fall.
+  /// turns into a fall. A level counts only if it was held for 10 seconds, so a rise is measured by
+  /// `recentMin` and a fall by `recentMax`.
   private void followSwings() {
     if (peaks[0] > 0 && seconds - peakSecond > BASELINE_SECONDS) {
       forgetPeaks();

@@ -10,8 +10,9 @@ import java.util.Optional;
 /// for 20 seconds and then reads 0 for five minutes, the episode is assessed as if it had continued
 /// through the zeros.
 ///
-/// A *run* is everything between two values that are within the limit. Not thread-safe. See
-/// `docs/design/analysis.md`.
+/// A *run* is everything between two values that are within the limit. A severity *threshold*
+/// combines a level with a minimum duration, such as an SpO2 below 80% for 60 seconds. Not
+/// thread-safe. See `docs/design/analysis.md`.
 final class EpisodeZeros {
   /// Abnormal values must last this long to be extended through zeros, because a slipping sensor
   /// writes false values for a moment.

@@ -90,6 +90,7 @@ final class Episodes {
     this.side = side;
     this.limit = limit.orElse(Double.NaN);
     this.isTemplateLimit = isTemplateLimit;
+    // Keep only the thresholds that are at or beyond the limit.
     this.thresholds =
         Threshold.of(column, side, tables).stream()
             .filter(threshold -> side * (threshold.level() - this.limit) >= 0)
@@ -149,7 +150,9 @@ final class Episodes {
     if (isBeyond(held) != inRun) {
       return from;
     }
-    // The margin keeps rounding from hiding a crossing. It can only end the range early.
+    // The rows hold integers multiplied by `EvenRows.SCALE`, so scale the limit too. Multiplying by
+    // `side` makes "beyond" mean "greater" for both limits. The margin of 0.5 keeps rounding from
+    // hiding a crossing. It can only end the range early.
     double scaled = side * limit * EvenRows.SCALE;
     int row = Double.isNaN(limit) ? to : from;
     if (inRun) {
@@ -218,6 +221,8 @@ final class Episodes {
     seenMicros += lengthMicros;
     area += excess * (lengthMicros / MINUTE_MICROS);
 
+    // A spot check beyond the template's limit is at least moderate. The thresholds may then raise
+    // the severity, through either the total time beyond them or the time in this run.
     if (isSpotCheck && isTemplateLimit && severity == Severity.MILD) {
       severity = Severity.MODERATE;
     }

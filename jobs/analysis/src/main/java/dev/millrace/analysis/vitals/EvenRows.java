@@ -5,19 +5,23 @@ import org.jspecify.annotations.Nullable;
 
 /// A compact block of consecutive rows of one person that are evenly spaced in time and have valid,
 /// in-range numbers in the same fields. Most rows from patient monitors are like this, and the
-/// block avoids an object for each. Immutable. See decision 228.
+/// block avoids an object for each. Immutable. See
+/// `docs/decisions/0228-columnar-processing-and-streaming-in-analyses.md`.
 public final class EvenRows {
   public static final int MAX_ROWS = 1024;
 
   /// Values are stored as positive multiples of 1 / `SCALE`.
   public static final int SCALE = 1000;
 
+  /// For each column of the block, the index of its field (vital sign) in the table.
   private final int[] fields;
 
   /// The values, row by row.
   private final int[] scaled;
 
+  /// The index in `scaled` of the first row's first value.
   private final int offset;
+
   private final long firstMicros;
   private final long stepMicros;
 

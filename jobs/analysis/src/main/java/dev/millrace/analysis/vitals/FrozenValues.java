@@ -60,6 +60,8 @@ final class FrozenValues {
     }
   }
 
+  /// Adds the step since the field's previous value to its unchanged time. A gap counts only as
+  /// long as the step before it. The count restarts if any field has changed since that value.
   private void observe(int field, long micros) {
     long step = micros - previousMicros[field];
     boolean gap = step > Math.max(MIN_GAP_MICROS, 3 * stepMicros[field]);
@@ -85,6 +87,8 @@ final class FrozenValues {
           add(rows.field(i), rows.micros(row), rows.value(row, i));
         }
       }
+      // After a row with a change, jump to the row before the last change. Skipped changes aren't
+      // counted, so this is allowed only once `MIN_CHANGES` has been reached.
       row =
           brief && changes >= MIN_CHANGES && lastChangeMicros == rows.micros(row)
               ? Math.max(row + 1, lastChange - 1)

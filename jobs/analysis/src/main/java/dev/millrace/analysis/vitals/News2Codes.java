@@ -26,6 +26,9 @@ public final class News2Codes {
 
   private static final Pattern CANNULA =
       Pattern.compile("(?i)\\b(?:n[cp]?(?![a-z])|nasal|cannula|prongs)");
+
+  // The single letters are the levels of the ACVPU scale: alert, confused, responds to voice,
+  // responds to pain, and unresponsive.
   private static final Pattern ALERT = Pattern.compile("a|alert|awake|wach");
   private static final Pattern NOT_ALERT =
       Pattern.compile(
@@ -51,6 +54,8 @@ public final class News2Codes {
     };
   }
 
+  /// A text that is only an amount, such as `2 l`, is judged by that amount. Any other text must
+  /// say "yes" or name a delivery device once its amounts are removed, as `mask 5 l` does.
   private static double oxygen(String text, OxygenUnit unit) {
     Matcher amount = AMOUNT.matcher(text);
     if (amount.matches()) {

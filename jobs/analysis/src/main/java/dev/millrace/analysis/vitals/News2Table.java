@@ -176,6 +176,7 @@ final class News2Table {
     if (roundParameters.isEmpty()) {
       return;
     }
+    // Forget the values from earlier rounds that are too old to fill in this one.
     values
         .keySet()
         .removeIf(parameter ->

@@ -8,7 +8,9 @@ import java.util.stream.IntStream;
 /// Computes oximetry statistics for one SpO2 series: the time spent at each saturation, and the
 /// number of desaturations per hour. Not thread-safe.
 final class Oximetry {
+  /// T90 is the standard name for the time spent below a saturation of 90%.
   private static final int T90_PERCENT = 90;
+
   private static final double HOUR_MICROS = 3600e6;
 
   private final Desaturations desaturations = new Desaturations();
@@ -17,7 +19,9 @@ final class Oximetry {
   /// The total time in which values are frequent enough to show a desaturation.
   private long denselySampledMicros;
 
-  /// Adds a value that remains current for `lengthMicros`.
+  /// Adds a value that remains current for `lengthMicros`. A desaturation (a drop in SpO2) needs to
+  /// last only 10 seconds, so a value that lasts over twice as long is treated like a gap when
+  /// desaturations are counted.
   void add(double value, long lengthMicros) {
     microsAt[Math.clamp((long) value, 0, 100)] += lengthMicros;
     if (lengthMicros > 2 * Desaturations.MIN_MICROS) {

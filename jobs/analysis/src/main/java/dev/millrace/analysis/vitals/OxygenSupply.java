@@ -26,6 +26,8 @@ final class OxygenSupply {
   private static final double MIN_AIR_PERCENT = 18;
   private static final double FLOW_STEP = 0.25;
 
+  // The highest flow is tracked under both interpretations, because the rules above can be applied
+  // only after all readings have been seen.
   private Optional<Report.Quote> highestIfFlows = Optional.empty();
   private Optional<Report.Quote> highestIfFractions = Optional.empty();
   private Optional<Report.Quote> highestFrom18To20 = Optional.empty();

@@ -19,8 +19,8 @@ final class RepeatedSpotChecks {
   private int repeats;
 
   /// Decides whether the series is a diary, based on the first intervals between its readings. An
-  /// interval is *brief* if it could lie within a sitting, and *long* if it could separate two
-  /// sittings. A diary meets all of these conditions:
+  /// interval is *brief* if it could lie within a sitting (up to 20 minutes), and *long* if it
+  /// could separate two sittings (over 90 minutes). A diary meets all of these conditions:
   ///
   /// - It has at least two long intervals, and they outnumber the intervals of medium length.
   /// - It has at least one brief interval for every four long ones, and at most `MAX_REPEATS` per

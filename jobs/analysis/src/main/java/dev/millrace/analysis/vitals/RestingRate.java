@@ -86,6 +86,9 @@ final class RestingRate {
     }
   }
 
+  /// Ends the current half-hour window. A positive `excess` means that its mean was above the
+  /// resting level, so it extends the elevated period. Otherwise the person rested, which ends that
+  /// period.
   private void endWindow() {
     if (window.excess > 0) {
       elevated.add(

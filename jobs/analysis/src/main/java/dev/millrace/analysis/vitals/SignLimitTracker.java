@@ -104,6 +104,8 @@ final class SignLimitTracker {
     observedMicros += slice.lastMicros() - pendingSinceMicros;
     pendingSinceMicros = slice.lastMicros();
     pendingValues[0] = slice.last();
+    // If the slice sets no new extreme and fits in the sparkline's current time step, its minimum
+    // and maximum are enough. Otherwise, each value's time is needed.
     if (slice.min >= lowest
         && slice.max <= highest
         && sparklineExtremes.covers(pendingSinceMicros)) {
@@ -155,6 +157,11 @@ final class SignLimitTracker {
         .max(Report.Zeros.WORST_LAST);
   }
 
+  /// Passes on the pending values, which lasted until `micros`. The time after a spot check counts
+  /// as observed, but adds nothing to an episode's duration.
+  ///
+  /// @param isOnlyReading whether the series so far covers no time at all, in which case its values
+  ///   are judged like spot checks
   private void flushPendingValues(long micros, boolean isOnlyReading) throws IOException {
     long totalMicros = micros - pendingSinceMicros;
     boolean spot = pendingIsSpotCheck || totalMicros > SPOT_CHECK_INTERVAL_MICROS;
@@ -230,6 +237,9 @@ final class SignLimitTracker {
             : Optional.empty());
   }
 
+  /// Returns the worst episodes beyond each limit. The worst `nearlyBelow` episode is included only
+  /// if all episodes below the limit are mild. One period without rest (see `RestingRate`) may be
+  /// included with those above the limit.
   private List<Report.Episode> worst(int maxPerLimit) {
     boolean mild = below.worst().stream().allMatch(episode -> episode.severity() == Severity.MILD);
     Stream<Report.Episode> low =
