@@ -297,17 +297,28 @@ final class BasicRegex {
     private String longest = "";
     private boolean hasAlternatives;
 
+    /// Whether the last character of `run` is repeated by `+`, so that no other can be appended.
+    private boolean endsWithRepetition;
+
     /// Adds a character, unless it is inside a group, which may turn out to be optional.
     void add(char c, int depth) {
+      if (endsWithRepetition) {
+        interrupt();
+      }
       if (depth == 0) {
         run.append(c);
       }
     }
 
     /// Records that the last atom is optional or repeated, which ends the current literal. The
-    /// atom stays in the literal only after `+`: `abc*` gives `ab`, and `abc\+` gives `abc`.
+    /// atom stays in the literal only after `+`: `abc*` gives `ab`, and `abc\+` gives `abc`. A
+    /// further operator can still make the atom optional, so `abc\+*` gives `ab`.
     void repeated(String operator) {
-      if (!run.isEmpty() && !operator.equals("+")) {
+      if (operator.equals("+")) {
+        endsWithRepetition = true;
+        return;
+      }
+      if (!run.isEmpty()) {
         run.setLength(run.length() - 1);
       }
       interrupt();
@@ -318,6 +329,7 @@ final class BasicRegex {
         longest = run.toString();
       }
       run.setLength(0);
+      endsWithRepetition = false;
     }
 
     void alternative() {

@@ -53,7 +53,7 @@ public final class GrepInstruction implements Instruction {
 
   @Override
   public long semantics() {
-    return 2;
+    return 3;
   }
 
   @Override

@@ -79,6 +79,9 @@ final class GrepTest {
           "\\.",
           "\\(a\\(b\\)*\\)\\{2\\}",
           "a**",
+          "ab\\+*",
+          "ab\\+\\?",
+          "ab\\+\\{0,2\\}a",
           "ab*a");
 
   private static final List<String> ALPHABETS =
