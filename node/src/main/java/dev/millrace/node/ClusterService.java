@@ -57,7 +57,7 @@ final class ClusterService {
         var _ = node.membership().onChange(wakeUpSignal::release)) {
       start(node, provisioning);
       while (!stopping) {
-        awaitChange(tryStartupStep(node::step, false));
+        awaitChange(tryStep(node::step, false));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -72,9 +72,9 @@ final class ClusterService {
     long startNanos = clock.nanoTime();
     boolean waitingMessageShown = false;
     while (!stopping) {
-      if (tryStartupStep(node::step, true)
+      if (tryStep(node::step, true)
           && node.membership().awaitOpen(Duration.ZERO)
-          && tryStartupStep(
+          && tryStep(
               () -> node.api().map(ApiListener::service).ifPresent(provisioning::apply), true)) {
         UpService.announce(terminal, home, node.api());
         return;
@@ -96,7 +96,7 @@ final class ClusterService {
   /// Runs a step, and returns whether it succeeded. While the node is `starting`, a failure that
   /// needs the operator's attention is thrown, which stops the node. Any other failure is only
   /// logged, and the node continues with its current roles.
-  private boolean tryStartupStep(Runnable step, boolean starting) {
+  private boolean tryStep(Runnable step, boolean starting) {
     try {
       step.run();
       lastFailure = "";

@@ -200,7 +200,7 @@ final class SliceQueue {
     boolean quantumEnded = now - entry.quantumEndNanos() >= 0;
     for (Entry other : entries) {
       if (other.state == State.WAITING
-          && (quantumEnded || cannotWaitFor(entry, other))
+          && (quantumEnded || isUrgentWaiter(entry, other))
           && order.compare(other, entry) < 0) {
         count++;
       }
@@ -210,7 +210,7 @@ final class SliceQueue {
 
   /// Whether `other` is urgent enough to preempt `running` within its quantum, provided that it
   /// also ranks ahead. See "Preemption" in the class comment.
-  private static boolean cannotWaitFor(Entry running, Entry other) {
+  private static boolean isUrgentWaiter(Entry running, Entry other) {
     long usageGapNanos = running.usage.chargedNanos() - other.usage.chargedNanos();
     return other.returnedFromOutside
         || (other.usage.level == 0 && usageGapNanos >= QueueLevels.SMALL_QUANTUM_NANOS);
@@ -302,7 +302,7 @@ final class SliceQueue {
     long left = entry.quantumEndNanos() - now;
     boolean urgentWaiter =
         entries.stream()
-            .anyMatch(other -> other.state == State.WAITING && cannotWaitFor(entry, other));
+            .anyMatch(other -> other.state == State.WAITING && isUrgentWaiter(entry, other));
     return now + Math.max(0, urgentWaiter ? Math.min(left, RECHECK_NANOS) : left);
   }
 
