@@ -83,7 +83,8 @@ final class AlertChannels {
 
   /// Copies this node's alert settings into the catalog, unless this process has already done so.
   ///
-  /// @param isMaster tests whether a node ID belongs to a master
+  /// @param isMaster tests whether a node ID belongs to a master. If this node's settings have
+  ///   changed, the settings that were copied from nodes that fail this test are dropped
   void copyConfiguredSettings(Predicate<String> isMaster, Clock clock, IdSource ids) {
     if (!settingsCopied) {
       try (Audit audit = Audit.shortLived(stored.records(), clock, ids)) {

@@ -63,9 +63,11 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
 
   /// The addresses and settings with which the API listens.
   ///
+  /// @param bind the local address on which the API listens
   /// @param host the host that commands on this machine connect to
   /// @param advertised the host that other machines connect to
   /// @param port the port, or 0 for any free port
+  /// @param web the settings for the console, the S3 endpoint, TLS and sign-in
   /// @param member in a cluster, the node's key and its certificate chain up to the cluster's
   ///   certificate authority
   record Binding(
@@ -76,6 +78,9 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
       SiteConfig web,
       Optional<Supplier<ServerKey>> member) {
 
+    /// Tells the console where clients reach the S3 endpoint. Unless S3 has its own URL or bind
+    /// address, it is on the console's host. An S3 URL is assumed to lead to a reverse proxy if any
+    /// proxies are configured.
     GatewayEndpoints.S3Address s3Address() {
       if (web.s3().url().isEmpty()) {
         return s3Bind().equals(bind)
@@ -133,6 +138,8 @@ final class ApiListener implements AutoCloseable, NetworkSwitch.Servers {
                 ? Console.routes(frontendService, sandbox, endpoints, Clock.system())
                 : List.of());
     additionalRoutes.add(volunteers.route());
+    // The API server also records the S3 responses, but it starts after the S3 endpoint. This
+    // future holds back any earlier responses until then.
     var api = new CompletableFuture<ApiServer>();
     this.s3 =
         new S3Listener(

@@ -116,6 +116,7 @@ final class BalancerRole implements AutoCloseable {
           JobContent content =
               JobContent.withoutKeys(
                   keys::newSessionKey, new RemoteLeases(view, peers, Clock.system()));
+          // Each command carries the epoch, so it is rejected once this balancer has been replaced.
           Catalog fenced = lease.fence(catalog);
           var balancer =
               new Balancer(fenced, content, workers, programs, epoch, context.ids(), clock);
@@ -132,6 +133,8 @@ final class BalancerRole implements AutoCloseable {
         clock);
   }
 
+  /// Keeps requesting or renewing the lease until the role is closed. Each request also tells the
+  /// leader about the state of the running balancer, if there is one.
   private void requestLease(LeaseClient leaseClient) {
     try (leaseClient) {
       while (true) {
@@ -148,6 +151,8 @@ final class BalancerRole implements AutoCloseable {
     }
   }
 
+  /// Runs one epoch: starts a balancer, takes over the previous primary's jobs, and then serves
+  /// requests until the lease ends. After a failure, the lease is given up.
   private void runWhileLeaseHeld(HeldLease lease) {
     try (Closer closer = new Closer()) {
       Balancer balancer = factory.start(lease, closer);

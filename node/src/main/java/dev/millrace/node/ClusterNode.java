@@ -82,6 +82,7 @@ final class ClusterNode implements AutoCloseable {
     this.context = context;
     this.closer = closer;
     this.network = NodeNetwork.open(context, settings, closer);
+    // Compare this node's clock with those of other members, so that a wrong clock is outvoted.
     var clocks =
         closer.add(
             new ClockPoll(membership(), network.peers(), network.procedures(), context.clock()));
@@ -243,6 +244,7 @@ final class ClusterNode implements AutoCloseable {
         service.handlers(),
         service.volunteers().records(),
         () -> membership().map().with(Role.GATEWAY));
+    // Only a standalone node can switch network access on and off while it runs.
     var disabledSwitch = new NetworkSwitch(context.home().folder(), false, List::of);
     new NetworkAccessHandlers(disabledSwitch, () -> Optional.ofNullable(api), publicUrl)
         .addTo(service);
@@ -252,6 +254,8 @@ final class ClusterNode implements AutoCloseable {
         gateway.add(assembly.newVolunteerEndpoint(service, workers.proxyWorkers(context.clock())));
     Listeners listeners = context.listeners();
     Addresses ownAddresses = listeners.addresses();
+    // Commands on this machine connect to `host`, and other machines to `advertised`. Both are the
+    // node's usual host, unless the API has its own bind address. A wildcard is never advertised.
     String host =
         listeners.apiBind().equals(listeners.bind()) ? ownAddresses.host() : listeners.apiBind();
     String advertised = Listeners.isWildcard(listeners.apiBind()) ? ownAddresses.host() : host;
@@ -287,7 +291,8 @@ final class ClusterNode implements AutoCloseable {
         .anyMatch(member -> member.id().equals(context.home().node()));
   }
 
-  /// Lets programs with client keys use the control port.
+  /// Lets client programs connect over ZeroMQ to the control port, which the cluster's members use
+  /// among themselves. A program authenticates with a client key that is stored in the catalog.
   private void serveClients(KeyHolder keys, ClientFiles files) {
     var knownClients = new KnownClients(membership(), keys.catalog());
     ClientEndpoint endpoint =
@@ -305,6 +310,7 @@ final class ClusterNode implements AutoCloseable {
     clientUsage = endpoint::usage;
   }
 
+  /// Returns which of the chunks this node's tasks or its gateway are still reading.
   private List<ChunkId> chunksBeingRead(List<ChunkId> chunks) {
     List<ChunkId> read = new ArrayList<>(storage.taskData().readers().neededAmong(chunks));
     Optional.ofNullable(keyHolder)

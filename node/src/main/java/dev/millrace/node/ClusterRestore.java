@@ -47,6 +47,8 @@ final class ClusterRestore {
     Path scratch = home.folder().resolve("catalog.collected");
     FolderTree.remove(scratch);
     try (Closer closer = new Closer()) {
+      // Contact the other nodes under the stopped master's identity. Requests for the master's own
+      // disks are answered in this process.
       MemberProxy master =
           closer.add(
               MemberProxy.ofStoppedMaster(
@@ -67,6 +69,8 @@ final class ClusterRestore {
 
       closer.add(() -> FolderTree.remove(scratch));
       Disks collected = closer.add(disks.scratch(scratch));
+      // First fetch only the chunks whose ids are tagged as catalog copies. The recovery can fall
+      // back on `collectAll`, which has to read the header of every chunk on every node.
       copies.collectTagged(collected, home.folder());
       RecoveryParts parts = RecoverySession.parts(home, collected, keys, clock);
       CatalogRecovery.Restored restored =
@@ -75,6 +79,8 @@ final class ClusterRestore {
               .restore(upTo);
 
       CatalogConfig config = CatalogConfig.embedded(home.catalog(), home.node(), clock, ids);
+      // Register the volumes that are newer than the restored catalog, so that their numbers aren't
+      // reused.
       try (RaftCatalog catalog = RaftCatalog.open(config)) {
         copies.addLaterVolumes(catalog);
       }

@@ -57,6 +57,7 @@ final class ClusterService {
         var _ = node.membership().onChange(wakeUpSignal::release)) {
       start(node, provisioning);
       while (!stopping) {
+        // After a successful step, wait for the next change. After a failure, retry soon.
         awaitChange(tryStep(node::step, false));
       }
     } catch (InterruptedException e) {
@@ -68,6 +69,8 @@ final class ClusterService {
     }
   }
 
+  /// Retries until the node's roles have started, it has connected to the leader and, on a gateway,
+  /// `provisioning` has been applied. It then tells the user that the node is up.
   private void start(ClusterNode node, Provisioning provisioning) throws InterruptedException {
     long startNanos = clock.nanoTime();
     boolean waitingMessageShown = false;

@@ -64,6 +64,7 @@ final class DiskSet {
         if (!isHomeDisk && Files.isDirectory(folder)) {
           HomePermissions.check(folder); // the home's own disk was checked with the home
         }
+        // The home remembers every disk that it has opened. Such a disk is never created again.
         if (isHomeDisk ? firstStart : !remembered.contains(folder)) {
           stores.add(DiskStore.openOrCreate(folder, home.node(), options, ids, clock));
           HomeDisks.remember(home, folder);
@@ -86,8 +87,9 @@ final class DiskSet {
     }
   }
 
-  /// Merges volumes that exist on two disks. If a merge fails, the affected disk is closed and
-  /// listed as absent.
+  /// Merges volumes that exist on two disks, which happens if a repair copied a volume to one disk
+  /// while the other was absent. If a merge fails, the affected disk is closed and moved from
+  /// `stores` to `absent`.
   private void merge(List<DiskStore> stores, List<Path> absent) {
     List<DiskStore> all = List.copyOf(stores);
     for (int later = 1; later < all.size(); later++) {

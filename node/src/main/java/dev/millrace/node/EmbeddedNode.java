@@ -115,6 +115,13 @@ public final class EmbeddedNode implements Millrace {
     WHEN_ASKED
   }
 
+  /// Opens the components in order of dependency: the keys, disks, catalog and content store, then
+  /// storage maintenance, the job runtime and backups. `closer` closes them in reverse order.
+  ///
+  /// `raft` is the catalog itself. `catalog` wraps it and counts its changes, so that the `copier`
+  /// knows when to save a new copy of the catalog in the store.
+  ///
+  /// @param settings settings that override those in `millrace.toml`
   private EmbeddedNode(
       Home home,
       Map<String, String> settings,

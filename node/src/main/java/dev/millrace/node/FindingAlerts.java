@@ -23,6 +23,8 @@ final class FindingAlerts {
         new FindingMessages(
             new FileAnalyses(catalog), new RuleRecords(new Records(catalog))::findings);
     Set<String> names = channels.stream().map(AlertChannel::name).collect(Collectors.toSet());
+    // `name` is the channel to send to. `sender` is a `Predicate`, whose `test` method sends a
+    // notice and returns whether it was delivered.
     return (name, sender) ->
         messages.send(
             name,

@@ -146,6 +146,7 @@ public final class HomeAccess implements NodeAccess {
     settings.putAll(requested.settings());
     var request = new UpRequest(requested.home(), settings, requested.clusterOptions());
     Home home = HomeOpener.openExclusively(request.home(), lockTimeout);
+    // Run as a cluster node if the home already is one, or if any cluster option was given.
     if (home.inCluster()
         || !request.clusterOptions().equals(ClusterOptions.NONE)
         || request.settings().containsKey("cluster.listen")) {

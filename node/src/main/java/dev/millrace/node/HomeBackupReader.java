@@ -53,9 +53,10 @@ final class HomeBackupReader implements BackupReader {
   private final TargetSecrets source;
   private final Clock clock;
 
-  /// The percentage of the backup's data that a verification must read in order to discover the
-  /// damage that `files` has found. It is 0 if the backup already has a note that lists all the
-  /// damage, and otherwise 100. It is empty if no new damage was found.
+  /// If `files` finds new damage, the command asks the store to verify the backup, so that the
+  /// store learns of the damage too. This is the percentage of the data that the store must read.
+  /// It is 0 if a note in the backup already lists all the damage, and otherwise 100. It is empty
+  /// if no new damage was found.
   private Optional<Integer> percentToVerify = Optional.empty();
 
   /// Forwards progress to a listener. Steps that report no byte counts repeat the latest counts.
@@ -156,6 +157,7 @@ final class HomeBackupReader implements BackupReader {
     requireEmpty(folder);
     var restore = new StoreRestore(source, snapshot, new Watched(listener));
     try (Home home = HomeOpener.openExclusively(folder, lockTimeout)) {
+      // Check again, because another process may have created a store while this one waited.
       requireEmpty(folder);
       LogSetup.toFile(folder);
       var ids = new IdSource(clock, new SecureRandom());
@@ -185,6 +187,8 @@ final class HomeBackupReader implements BackupReader {
     }
   }
 
+  /// Completes a restore by moving the catalog into place from the folder in which it was built. As
+  /// long as that folder exists, the restore counts as unfinished.
   private static void publish(Path catalog, Home home) {
     try (FileChannel folder = FileChannel.open(home.folder())) {
       Files.move(catalog, home.catalog(), StandardCopyOption.ATOMIC_MOVE);

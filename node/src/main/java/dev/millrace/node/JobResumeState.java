@@ -116,6 +116,8 @@ record JobResumeState(Map<String, String> jars, Map<JobId, Entry> jobs) {
     if (entry == null) {
       return 1;
     }
+    // Progress since the entry was written resets the count. If the entry isn't from a clean
+    // shutdown, the previous process crashed, which adds one.
     int before = tasks > entry.tasks ? 0 : entry.crashes;
     return entry.resting ? before : before + 1;
   }

@@ -81,6 +81,7 @@ final class JobRuntime implements AutoCloseable {
     this.clock = clock;
     this.slots = Slots.ofThisProcess().countFor(config.slots());
     this.capacity = config.capacity();
+    // The folders that an administrator shares with sandboxed programs must not expose these.
     List<Path> secretPaths = new ArrayList<>(config.disks());
     secretPaths.add(home.folder());
     config.web().certificate().ifPresent(files -> secretPaths.add(files.key()));

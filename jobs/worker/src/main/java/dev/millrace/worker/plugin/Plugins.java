@@ -36,8 +36,13 @@ public final class Plugins implements AutoCloseable {
 
   private final List<PluginJar> jars = new ArrayList<>();
   private final Map<String, Instruction> byName = new HashMap<>();
+
+  /// For each instruction name that is taken, who has it, worded for an error message.
   private final Map<String, String> owners = new HashMap<>();
+
+  /// For each instruction of a plug-in, the digest of its jar.
   private final Map<String, String> versions = new TreeMap<>();
+
   private final List<SkippedPlugin> skipped = new ArrayList<>();
 
   private Plugins() {}

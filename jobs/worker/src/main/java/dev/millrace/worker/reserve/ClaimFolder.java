@@ -81,6 +81,8 @@ final class ClaimFolder {
     for (ClaimFile file : files) {
       boolean ofThisProcess =
           file.process() == own.process() && file.startTicks() == own.startTicks();
+      // This process is alive, so all of its claims count, except `own`. The arrival time
+      // identifies `own`, whose waiting and granted files may both exist.
       if (ofThisProcess
           ? file.claim().arrival() != own.claim().arrival()
           : isEffectiveOrDelete(file)) {

@@ -84,6 +84,8 @@ public final class MachineReservations implements Reservations {
     }
     folder.add(waiting);
     try (ClaimWatcher watcher = folder.watcher()) {
+      // Check before writing the granted file, because other processes count that file for as long
+      // as it exists, even if it is then withdrawn.
       while (!(grantable(folder, waiting) && tryGrant(folder, granted))) {
         whileWaiting.run();
         watcher.await();

@@ -30,6 +30,8 @@ record ProcessState(long startTicks, boolean stopped) {
       }
       return Optional.empty();
     }
+    // The line is `PID (NAME) STATE …`, and the name may contain spaces and parentheses. The state
+    // is `Z` for a zombie, and `T` for a suspended process.
     String[] fields = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
     return fields[0].equals("Z")
         ? Optional.empty()

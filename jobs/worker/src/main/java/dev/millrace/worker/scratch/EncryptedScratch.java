@@ -63,6 +63,7 @@ public final class EncryptedScratch implements DiskScratch {
     this.nextTryNanos = clock.nanoTime();
   }
 
+  /// Returns a memory budget with one permit per byte, whose size is the heap divided by `parts`.
   private static Semaphore partOfHeap(int parts) {
     return new Semaphore(
         Math.clamp(Runtime.getRuntime().maxMemory() / parts, 0, Integer.MAX_VALUE));
@@ -76,6 +77,8 @@ public final class EncryptedScratch implements DiskScratch {
 
   /// Creates an empty tree that isn't visible yet. The caller closes it.
   ///
+  /// @param sizeBytes the most that the tree's files may use in memory and on disk
+  /// @param uploads decides which large files go straight to the store while they are written
   /// @throws MillraceException IO_ERROR
   public ScratchTree newTree(long sizeBytes, Upload.Source uploads) {
     var space = new ScratchSpace(disk, createEncryptedFiles(), heap, sizeBytes);
@@ -131,6 +134,7 @@ public final class EncryptedScratch implements DiskScratch {
     return Optional.ofNullable(mount);
   }
 
+  /// Returns the owner that the files appear to have, which is the user that commands run as.
   private static Owner owner() {
     return ProcessUser.isRoot()
         ? new Owner(RunAs.UNPRIVILEGED_HOST_ID, RunAs.UNPRIVILEGED_HOST_ID)

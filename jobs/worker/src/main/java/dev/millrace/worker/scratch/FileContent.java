@@ -44,6 +44,8 @@ final class FileContent {
   @GuardedBy("this")
   private byte @Nullable [] memory = EMPTY;
 
+  /// The file's bytes in the store, or null if they are elsewhere. If this, `memory` and `upload`
+  /// are all null, the bytes are on the local disk.
   @GuardedBy("this")
   private @Nullable StoredFile stored;
 
@@ -111,6 +113,7 @@ final class FileContent {
     writeLocally(source, offset);
   }
 
+  /// Sends the bytes written so far to the upload, and frees their local space.
   private synchronized void beginUpload(Upload begun) {
     transferTo(0, sizeBytes, begun.stream());
     long sentBytes = sizeBytes;
@@ -204,6 +207,9 @@ final class FileContent {
     }
   }
 
+  /// Resizes a file that is in memory or on disk. A file on disk needs no work to grow, because
+  /// unwritten ranges read as zeros. In memory, the bytes that are cut off are zeroed, so that they
+  /// don't reappear if the file grows again.
   @GuardedBy("this")
   private void resizeLocally(long newBytes) {
     space.accountForResize(sizeBytes, newBytes);
@@ -223,6 +229,8 @@ final class FileContent {
     sizeBytes = newBytes;
   }
 
+  /// Enlarges the array of a file in memory. The file moves to disk instead if it has become too
+  /// large, or if the worker's memory budget for small files is used up.
   @GuardedBy("this")
   private void grow(byte[] buffer, long newBytes) {
     int capacity = Math.clamp(Math.max(newBytes, 2L * buffer.length), 0, MAX_IN_MEMORY_BYTES);

@@ -17,7 +17,8 @@ final class Inode {
   /// The bytes of a file. They have their own lock.
   final FileContent content;
 
-  /// The stored entry that this inode began as.
+  /// The file, link or folder in the store that this inode began as. Null if it was created in this
+  /// tree, or if the command has opened it with truncation.
   @Nullable TreeEntry origin;
 
   /// Whether [#children] or [#target] must still be read from [#origin].
@@ -41,10 +42,15 @@ final class Inode {
 
   int mode;
   volatile Instant modified;
+
+  /// The number of names (hard links) that refer to this inode.
   int links;
+
+  /// The number of open file handles.
   int handles;
 
-  /// How many times the kernel has been given this inode and hasn't forgotten it.
+  /// The FUSE lookup count: how many times the kernel has been given this inode, minus the
+  /// references that it has released with `forget`.
   long references;
 
   Inode(int number, Entry.Kind kind, int mode, Instant modified, FileContent content) {

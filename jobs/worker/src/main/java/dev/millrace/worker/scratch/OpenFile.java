@@ -35,6 +35,8 @@ final class OpenFile implements FileTree.Handle {
     var _ = space.withStore(() -> fill(target, offset));
   }
 
+  /// Fills `target`. `FileContent.read` does that itself if the bytes are local. Otherwise it
+  /// returns the stored file, which is read here through the block cache.
   private ByteBuffer fill(ByteBuffer target, long offset) {
     int start = target.position();
     while (true) {

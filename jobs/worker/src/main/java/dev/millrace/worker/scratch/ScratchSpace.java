@@ -58,6 +58,8 @@ final class ScratchSpace implements AutoCloseable {
     return Math.min(freeBlocks * BLOCK_BYTES, disk.freeBytes());
   }
 
+  /// Takes bytes from the worker's budget for file names and open handles, or fails with ENOSPC.
+  /// [#releaseHeap] returns them.
   synchronized void takeHeap(int bytes) {
     requireOpen();
     if (!heap.names().tryAcquire(bytes)) {
@@ -76,6 +78,8 @@ final class ScratchSpace implements AutoCloseable {
     heap.names().release(bytes);
   }
 
+  /// Takes bytes from the worker's budget for the contents of small files, and returns whether
+  /// there were enough. [#releaseMemory] returns them.
   synchronized boolean tryTakeMemory(int bytes) {
     requireOpen();
     boolean taken = heap.contents().tryAcquire(bytes);

@@ -47,6 +47,8 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
   private static final int TEMPORARY_MODE = 01777;
 
   private static final int FOLDER_MODE = 0755;
+
+  /// The position of the owner's `rwx` bits in a mode. Only these bits are checked.
   private static final int OWNER_SHIFT = 6;
 
   private final ScratchSpace space;
@@ -207,6 +209,7 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     return inode;
   }
 
+  /// Removes an inode from the table once it has no name and the kernel no longer refers to it.
   @GuardedBy("this")
   private void dropIfForgotten(Inode inode) {
     if (inode.links == 0 && inode.references <= 0) {
@@ -214,6 +217,8 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
     }
   }
 
+  /// Frees a file's bytes once it has no name and no open handle. Call this without the tree's
+  /// lock.
   private void freeIfUnused(@Nullable Inode inode) {
     if (inode != null && isUnused(inode)) {
       inode.content.resize(0);
@@ -295,7 +300,9 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
       throw Errno.EROFS.errnoException();
     }
     if (inode.kind == Entry.Kind.FOLDER) {
-      var _ = children(inode); // Load it now, because an unloaded folder counts as unchanged.
+      // Load the listing now. `storedEquivalent` reports a folder whose listing was never loaded as
+      // unchanged, and this one may be about to change.
+      var _ = children(inode);
     }
     return inode;
   }
@@ -318,6 +325,8 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
       Inode file = inode(number);
       space.takeHeap(HANDLE_BYTES);
       file.handles++;
+      // A workflow step reports which stored files it has read. A file that is opened with
+      // truncation doesn't count, because the command never sees its stored bytes.
       if (truncate) {
         file.origin = null;
       } else if (file.origin != null) {
@@ -523,6 +532,8 @@ public final class ScratchTree implements InodeTree, AutoCloseable {
         return inode.content.finishUploadAndGetStored();
       }
       synchronized (ScratchTree.this) {
+        // A folder can't have changed if its listing was never loaded, and a link's target never
+        // changes.
         boolean unchanged = inode.contentsPending || inode.kind == Entry.Kind.LINK;
         return Optional.ofNullable(unchanged ? inode.origin : null);
       }

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /// Tracks the time that jobs have received on this worker, and decides which job gets a slot next.
-/// Jobs are grouped into `QueueLevels` by how much time they have used. This class uses start-time
-/// fair queueing (Goyal, Vin and Cheng, 1996) twice: among the levels, and among the jobs in each
-/// level.
+/// A *slot* is the capacity to run one task. Jobs are grouped into `QueueLevels` by how much time
+/// they have used, with the smallest jobs in level 0. This class uses start-time fair queueing
+/// (Goyal, Vin and Cheng, 1996) twice: among the levels, and among the jobs in each level.
 ///
 /// Two counters decide the order, and the lowest value goes first:
 /// - A level's *pace* is the time that its jobs have received, weighted by priority. It is scaled
@@ -58,7 +58,8 @@ final class JobCpuAccounting {
   private long accountsCreated;
 
   /// The scheduling order. The level that is furthest behind its target comes first, and the lower
-  /// level wins a tie. Within a level, the job that has been served least comes first.
+  /// level wins a tie. Within a level, the job that has been served least comes first, and in a tie
+  /// the one whose last turn was longest ago.
   final Comparator<JobCpuUsage> order =
       Comparator.<JobCpuUsage>comparingLong(usage -> paceNanos(usage.level))
           .thenComparingInt(usage -> usage.level)
@@ -180,7 +181,8 @@ final class JobCpuAccounting {
   /// Accounts for a task's report of its CPU time. Until now, the time for which the task held its
   /// slot has stood in for CPU time in determining the job's level, and the reported time now
   /// replaces it. If the task used more CPU time than slot time, the excess is also charged as if
-  /// it had held a slot that much longer, up to 30 s.
+  /// it had held a slot that much longer, up to 30 s. For example, if four threads use 4 s of CPU
+  /// time while the task holds its slot for 1 s, another 3 s are charged.
   ///
   /// @param contended whether a task is waiting
   void report(JobCpuUsage usage, long heldNanos, long cpuNanos, boolean contended) {
@@ -191,6 +193,8 @@ final class JobCpuAccounting {
     relevel(usage);
   }
 
+  /// Moves a job to the level that matches its charged time. In a new level, its served time
+  /// restarts at that level's virtual served time.
   private void relevel(JobCpuUsage usage) {
     int level = QueueLevels.of(usage.chargedNanos());
     if (level != usage.level) {

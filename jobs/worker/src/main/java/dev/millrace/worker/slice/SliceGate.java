@@ -203,6 +203,8 @@ public final class SliceGate {
     }
   }
 
+  /// Returns the task's queue entry if the task is running, and otherwise null. That includes a
+  /// LATE task, which lost its slot because it didn't yield in time.
   private static SliceQueue.@Nullable Entry runningEntry(SlotHandle handle) {
     SliceQueue.Entry entry = handle.entry;
     return entry != null
@@ -230,6 +232,8 @@ public final class SliceGate {
     grantAndSignal(since);
     long now = since;
     while (entry.state() == SliceQueue.State.WAITING && !handle.abandoned) {
+      // There is no timer thread, so a waiting task wakes up when a running one may be overdue to
+      // yield, and revokes that task's slot.
       long nanos = Math.max(queue.nextRevokeNanos(now) - now, MIN_WAIT_NANOS);
       // Interrupts are ignored, because tasks are stopped by cancellation.
       Waits.uninterrupted(() -> handle.changed.awaitNanos(nanos));
@@ -253,6 +257,7 @@ public final class SliceGate {
     }
     queue.updateCheckTimes(now);
     contended = queue.contended();
+    // Wake the tasks that are parked in `SlotHandle.park`, because they may have to check sooner.
     if (contended) {
       handles.values().forEach(SlotHandle::unpark);
     }

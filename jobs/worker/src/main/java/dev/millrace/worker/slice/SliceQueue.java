@@ -61,7 +61,7 @@ final class SliceQueue {
   static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /// How often a running pipeline checks whether to yield while an urgent pipeline (see
-  /// `cannotWaitFor`) is waiting, but doesn't yet rank ahead of it.
+  /// `isUrgentWaiter`) is waiting, but doesn't yet rank ahead of it.
   static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   enum State {
@@ -81,8 +81,8 @@ final class SliceQueue {
     private boolean returnedFromOutside;
     private boolean askedToYield; // whether it must yield at its next check
     private long quantumStartNanos; // when its quantum began
-    private long heldFromNanos;
-    private long heldNanos; // unreported time before heldFromNanos
+    private long heldFromNanos; // when it last changed state or reported its usage
+    private long heldNanos; // unreported time in a slot before heldFromNanos
     private volatile long nextCheckNanos;
 
     private Entry(JobCpuUsage usage, long arrival) {
@@ -257,6 +257,7 @@ final class SliceQueue {
     Check.that(entry.state != State.GONE, "ended twice");
     chargeUpTo(now);
     move(entry, State.GONE, now);
+    // Clear any slot time that the pipeline hasn't reported, without adding CPU time for it.
     accounting.report(entry.usage, entry.heldNanos, 0, false);
     entry.heldNanos = 0;
     entries.remove(entry);
@@ -297,6 +298,8 @@ final class SliceQueue {
     boolean askedToYield = entry.askedToYield;
     entry.askedToYield = mustYield(entry, now);
     if (entry.askedToYield) {
+      // The check is due now. If the pipeline had already been asked, keep the earlier due time,
+      // because `revokeLate` measures from it how late the pipeline is.
       return askedToYield && entry.nextCheckNanos - now < 0 ? entry.nextCheckNanos : now;
     }
     long left = entry.quantumEndNanos() - now;

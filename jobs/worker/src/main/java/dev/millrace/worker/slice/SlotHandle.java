@@ -44,10 +44,19 @@ public final class SlotHandle {
   private volatile @Nullable Thread parked;
   private @Nullable Thread owner;
   private @Nullable ExternalWork externalWork;
+
+  /// The thread's CPU clock when it was last sampled, or empty if the system doesn't report it.
   private OptionalLong threadCpuNanos = OptionalLong.empty();
+
+  /// The external work's CPU clock when it was last sampled.
   private long lastExternalCpuNanos;
+
+  /// External CPU time that has been sampled, but not yet reported to the gate.
   private long unreportedExternalCpuNanos;
+
   private long waitedNanos;
+
+  /// The total CPU time, of the thread and its external work, up to the last report.
   private long chargedCpuNanos;
 
   SlotHandle(SliceGate gate, JobId job, Priority priority, Condition changed) {

@@ -71,6 +71,11 @@ final class ChangeDetector {
   }
 
   /// Records the changes at one path, and returns whether a file or folder exists there afterwards.
+  ///
+  /// @param path the path in the container
+  /// @param key the corresponding key in the store, without a final slash
+  /// @param before what was there before the command, or null if there was nothing
+  /// @param after what is there now, or null if there is nothing
   private boolean compare(
       String path, String key, @Nullable TreeEntry before, @Nullable TreeEntry after) {
     Entry.Kind kind = after == null ? null : after.kind();
@@ -139,6 +144,7 @@ final class ChangeDetector {
     names.addAll(current.keySet());
     boolean hasChildren = false;
     for (String name : names) {
+      // Another mount hides this name, so whatever the store has there stays as it is.
       hasChildren |=
           mountPoints.contains(path + "/" + name)
               ? old.containsKey(name)

@@ -26,6 +26,8 @@ final class MountPoints {
 
   /// Returns paths that cover all of `paths`. None of them is inside another.
   static List<String> covering(Collection<String> paths, ImageFiles image) {
+    // Each path is covered by the topmost folder above it that is vacant (missing or empty in the
+    // image), or else by itself. `vacant` caches those checks. `/tmp` never counts as vacant.
     Map<String, Boolean> vacant = new HashMap<>(Map.of(TMP, false));
     Set<String> points = new TreeSet<>();
     for (String path : paths) {
@@ -50,6 +52,7 @@ final class MountPoints {
     if (real.isEmpty()) {
       return true;
     }
+    // A file, or a path that leads through a link, can't be replaced.
     if (!image.resolveFolder(Path.of(path)).equals(Optional.of(Path.of(path)))) {
       return false;
     }

@@ -99,7 +99,7 @@ final class Snapshot implements AutoCloseable {
     cancel();
   }
 
-  /// A stored file or link.
+  /// One exact version of a stored file or link.
   final class PinnedFile implements TreeEntry {
     private final ObjectRef ref;
     private final Entry entry;
@@ -107,6 +107,7 @@ final class Snapshot implements AutoCloseable {
 
     PinnedFile(BucketName bucket, Listed listed) {
       FileAttributes attributes = listed.file();
+      // A link's bytes are its target. If they can't be a valid target, show it as a regular file.
       boolean link =
           attributes.link() && listed.sizeBytes() > 0 && listed.sizeBytes() <= MAX_LINK_BYTES;
       this.ref = listed.in(bucket);

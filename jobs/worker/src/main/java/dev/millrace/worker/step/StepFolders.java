@@ -47,11 +47,14 @@ final class StepFolders implements AutoCloseable {
   private final EncryptedScratch scratch;
   private final ScratchTree tree;
   private final Map<String, Step.Bind> binds = new HashMap<>();
+
+  /// For each bind's path, the stored file or folder as it was before the command ran.
   private final Map<String, TreeEntry> stored = new HashMap<>();
 
   /// The paths of all binds and temporary folders. An outer path sorts before those inside it.
   private final NavigableSet<String> paths = new TreeSet<>();
 
+  // `expose` sets one of these two: `mounted` if FUSE works, and otherwise `copy`.
   private DiskScratch.@Nullable Folder mounted;
   private @Nullable TreeCopy copy;
 
@@ -96,7 +99,8 @@ final class StepFolders implements AutoCloseable {
       }
       Path host = expose(progress);
       if (copy != null && !isBind(MountPoints.TMP)) {
-        needed.remove(MountPoints.TMP); // Keep /tmp in memory, so it needs no encryption.
+        // The copy is unencrypted, so leave the sandbox's own /tmp in place, which is in memory.
+        needed.remove(MountPoints.TMP);
       }
       List<Bind> mounts =
           MountPoints.covering(needed, files).stream().map(path -> mount(host, path)).toList();
@@ -159,7 +163,8 @@ final class StepFolders implements AutoCloseable {
   }
 
   /// Starts uploading a file while the command is still writing it, but only if the file will
-  /// probably be published. Any thread may call this.
+  /// probably be published: it must be in a bind rather than a temporary folder, and its key must
+  /// not be too long. Any thread may call this.
   private Optional<Upload> beginUpload(String path) {
     return mountPointOf(path)
         .map(binds::get)

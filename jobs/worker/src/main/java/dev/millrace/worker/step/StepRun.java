@@ -76,6 +76,8 @@ public final class StepRun {
       try {
         root = folders.mountIn(unpacked.root(), workingFolder(unpacked), context::check);
       } catch (MillraceException e) {
+        // A mistake in the step, such as an invalid bind, becomes an exit status and a message on
+        // standard error, with no output and no changed files. Other failures are thrown again.
         int status = container.reportStartFailure(e);
         return new StepReport(
             status,

@@ -64,7 +64,10 @@ public final class StepWriter implements AutoCloseable {
   private final Runnable checkCancelled;
   private final Set<Version> versions = ConcurrentHashMap.newKeySet();
   private final Semaphore earlyUploads = new Semaphore(MAX_EARLY_UPLOADS);
+
+  /// The number of versions begun so far. Each version's id is derived from its index.
   private final AtomicInteger nextIndex = new AtomicInteger();
+
   private final AtomicLong totalBytes = new AtomicLong();
 
   /// Creates a writer that has stored nothing yet.
@@ -152,6 +155,9 @@ public final class StepWriter implements AutoCloseable {
     private long sizeBytes;
     private boolean discarded;
 
+    /// @param inline whether small content may be kept in the report instead of in a chunk
+    /// @param md5 whether to compute the content's MD5
+    /// @param whenEnded runs once, when the version is finished or discarded
     private Version(ObjectKey key, boolean inline, boolean md5, Runnable whenEnded) {
       VersionWriteSpec job = order.output();
       VersionId id =

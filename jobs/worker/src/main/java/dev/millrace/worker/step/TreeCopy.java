@@ -37,6 +37,8 @@ final class TreeCopy implements AutoCloseable {
   private static final int WRITE_BITS = 0222;
   private static final int OWNER_BITS = 0700;
   private static final int BUFFER_BYTES = 128 * 1024;
+
+  /// Maps the file type in a Unix mode (`S_IFREG`, `S_IFDIR`, `S_IFLNK`) to its kind.
   private static final Map<Integer, Entry.Kind> KINDS =
       Map.of(0100000, Entry.Kind.FILE, 0040000, Entry.Kind.FOLDER, 0120000, Entry.Kind.LINK);
 
@@ -97,6 +99,7 @@ final class TreeCopy implements AutoCloseable {
         }
       }
     }
+    // If the worker runs as root, commands run as another user, who must own the copy.
     if (ProcessUser.isRoot()) {
       Files.setAttribute(to, "unix:uid", RunAs.UNPRIVILEGED_HOST_ID, NOFOLLOW_LINKS);
       Files.setAttribute(to, "unix:gid", RunAs.UNPRIVILEGED_HOST_ID, NOFOLLOW_LINKS);
@@ -184,6 +187,7 @@ final class TreeCopy implements AutoCloseable {
       try (Stream<Path> names = Files.list(makeReadable())) {
         for (Path child : names.toList()) {
           String name = child.getFileName().toString();
+          // A name that isn't valid UTF-8 doesn't survive the conversion to a string and back.
           if (!path.resolve(name).equals(child)) {
             throw new MillraceException(
                 ErrorCode.INVALID_KEY,

@@ -206,7 +206,9 @@ final class MemoryInputs {
     Files.createSymbolicLink(viewFolder.resolve(LINK), folder);
     Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(mode("rwx------")));
     requireExecutableFiles(folder);
-    if (ProcessUser.isRoot()) { // Other users run their programs themselves, and may share a group.
+    // Root runs commands as a separate user, which gets access through its group. Any other user
+    // runs commands as itself, and must not grant group access, because others may share its group.
+    if (ProcessUser.isRoot()) {
       Files.setAttribute(folder, "unix:gid", RunAs.UNPRIVILEGED_HOST_ID);
       Files.setPosixFilePermissions(folder, mode("rwx--x---"));
     }
@@ -224,7 +226,8 @@ final class MemoryInputs {
     }
   }
 
-  /// Removes a folder that [Copy#deleteFiles] has left.
+  /// Removes a folder that [Copy#deleteFiles] has left. Does nothing if its parent, the root, no
+  /// longer belongs to this user (see [#root]).
   static void removeFolder(Path folder) {
     if (isFolderOwnedByProcessUser(folder.resolveSibling(""))) {
       Folders.remove(folder);

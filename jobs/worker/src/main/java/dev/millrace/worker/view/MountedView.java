@@ -70,7 +70,8 @@ final class MountedView implements AutoCloseable {
     }
   }
 
-  /// Removes the files of a view that has no subfolders, but keeps the folder for `reuseFor`.
+  /// Removes the files of a view that has no subfolders, but keeps the folder for `reuseFor`. A
+  /// later execution of the command that gets the same folder can also reuse the sandbox.
   ///
   /// @return false if the folder can't be reused
   boolean clearForReuse() {

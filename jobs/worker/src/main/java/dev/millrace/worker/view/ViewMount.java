@@ -66,6 +66,7 @@ final class ViewMount implements FileTree, AutoCloseable {
   }
 
   private View view(String path) {
+    // A path has the form `NAME.GENERATION/path/in/view`.
     View view = views.get(path.split("[./]", 2)[0]);
     if (view == null) {
       throw Errno.ENOENT.errnoException();

@@ -99,9 +99,9 @@ public final class Views implements AutoCloseable {
     final Deque<MountedView> emptyInputs = new ArrayDeque<>();
     final Deque<Path> emptyInMemory = new ArrayDeque<>();
     @Nullable MountedView with;
-    int runs;
-    boolean ended;
-    boolean usedLately;
+    int runs; // the number of uses by runs that are in progress
+    boolean ended; // whether to drop the views as soon as `runs` is 0
+    boolean usedLately; // whether a run has ended since the last call of `removeIdle`
 
     void close() {
       emptyInputs.forEach(MountedView::close);
@@ -207,6 +207,10 @@ public final class Views implements AutoCloseable {
     addInputs(files, Map.of(file.name(), file), unsandboxed, context, file::close);
   }
 
+  /// Exposes a run's input files at `/input`, in one of the three ways that the class comment
+  /// lists.
+  ///
+  /// @param cleanUp runs when the run has ended
   private void addInputs(
       RunFiles files,
       Map<String, StoredFile> byName,
