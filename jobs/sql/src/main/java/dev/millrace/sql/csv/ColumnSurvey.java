@@ -43,7 +43,7 @@ final class ColumnSurvey {
   private boolean hasNoEmptyCells = true;
   private boolean isoDates = true;
   private boolean shortYears;
-  private boolean withUnit;
+  private boolean firstTextHasUnit;
   private boolean hasAmPmTimes;
   private boolean numbersAsTexts;
   private boolean formulas;
@@ -82,7 +82,7 @@ final class ColumnSurvey {
         typedCellCount++;
       } else if (textCellCount++ == 0) {
         firstTextLine = line;
-        withUnit = WITH_UNIT.matcher(cell).matches();
+        firstTextHasUnit = WITH_UNIT.matcher(cell).matches();
       }
     }
   }
@@ -152,7 +152,7 @@ final class ColumnSurvey {
       return dateFormat();
     }
     List<String> notes = new ArrayList<>();
-    if (type == CellType.VARCHAR && (typedCellCount >= textCellCount || withUnit)) {
+    if (type == CellType.VARCHAR && (typedCellCount >= textCellCount || firstTextHasUnit)) {
       notes.add(
           "read as text, because "
               + (textCellCount > 0 ? "of line " + firstTextLine : "its values have several types"));

@@ -199,7 +199,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
   /// content.
   private static CsvHeader fromRow(CsvFile file, Rows.Line header, List<Rows.Line> rows) {
     List<String> cells = new ArrayList<>(header.cells());
-    int used = rowsBelow(header, rows).mapToInt(TableStart::filledWidth).max().orElse(1);
+    int dataWidth = rowsBelow(header, rows).mapToInt(TableStart::filledWidth).max().orElse(1);
     if (lacksOneName(file, header, rows)) {
       boolean rowNames = hasRowNames(file, header, rows);
       cells.add(rowNames ? 0 : cells.size(), "");
@@ -207,14 +207,14 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
         file.notes().add("the header has no name for the first column, which is called column0");
       }
     }
-    while (file.isWorkbook() && cells.size() < used) {
+    while (file.isWorkbook() && cells.size() < dataWidth) {
       cells.add("");
     }
     return new CsvHeader(
         cells,
         uniqueNames(
             file,
-            cells.subList(0, Math.clamp(used, Math.max(1, filledWidth(cells)), cells.size()))),
+            cells.subList(0, Math.clamp(dataWidth, Math.max(1, filledWidth(cells)), cells.size()))),
         header.number());
   }
 

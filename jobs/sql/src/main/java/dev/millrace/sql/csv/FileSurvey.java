@@ -119,9 +119,9 @@ record FileSurvey(
   private static final class Collector implements CsvFile.RowSink {
     final List<ColumnSurvey> columns;
     long lastLine;
-    private List<String> last = List.of();
-    private long labelled;
-    private long unlabelled;
+    private List<String> lastRow = List.of();
+    private long rowsWithFirstCell;
+    private long rowsWithoutFirstCell;
 
     Collector(List<ColumnSurvey> columns) {
       this.columns = columns;
@@ -134,29 +134,29 @@ record FileSurvey(
       }
       List<String> cells = row.cells();
       if (cells.getFirst().isEmpty()) {
-        unlabelled++;
+        rowsWithoutFirstCell++;
       } else {
-        labelled++;
+        rowsWithFirstCell++;
       }
       lastLine = row.number();
-      last = cells;
+      lastRow = cells;
     }
 
     /// Whether the last row looks like a total or a footer. That is so if it begins with a label
     /// such as `Total`, if it holds only values and is the only row with an empty first cell, or if
     /// it consists of a single text in the first column.
     boolean endsWithFooter() {
-      boolean hasOnlyFirstCell = columns.size() > 1 && TableStart.filledWidth(last) == 1;
+      boolean hasOnlyFirstCell = columns.size() > 1 && TableStart.filledWidth(lastRow) == 1;
       boolean isUnlabelledTotals =
-          labelled > 1
-              && unlabelled == 1
-              && last.getFirst().isEmpty()
-              && last.stream().allMatch(cell -> cell.isEmpty() || TableStart.isValue(cell));
+          rowsWithFirstCell > 1
+              && rowsWithoutFirstCell == 1
+              && lastRow.getFirst().isEmpty()
+              && lastRow.stream().allMatch(cell -> cell.isEmpty() || TableStart.isValue(cell));
       return isUnlabelledTotals
-          || last.stream().filter(cell -> !cell.isEmpty()).limit(1).anyMatch(TOTALS::contains)
+          || lastRow.stream().filter(cell -> !cell.isEmpty()).limit(1).anyMatch(TOTALS::contains)
           || (hasOnlyFirstCell
               && (columns.getFirst().hasOnlyTextIn(lastLine)
-                  || (last.getFirst().contains(" ") && !TableStart.isValue(last.getFirst()))));
+                  || (lastRow.getFirst().contains(" ") && !TableStart.isValue(lastRow.getFirst()))));
     }
   }
 }

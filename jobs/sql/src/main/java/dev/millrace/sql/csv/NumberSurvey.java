@@ -37,8 +37,8 @@ final class NumberSurvey {
   private CellType typeIfCommaIsMark = CellType.UNKNOWN;
   private boolean unclearPoint;
   private boolean unclearComma;
-  private boolean groupsWithPoint;
-  private boolean groupsWithComma;
+  private boolean hasGroupsIfPointIsMark;
+  private boolean hasGroupsIfCommaIsMark;
   private boolean plus;
   private boolean minus;
   private boolean infinite;
@@ -74,8 +74,8 @@ final class NumberSurvey {
       unclearPoint |= both && cell.contains(".");
       unclearComma |= both && cell.contains(",");
     }
-    groupsWithPoint |= point != null && point.length() < cell.length();
-    groupsWithComma |= comma != null && comma.length() < cell.length();
+    hasGroupsIfPointIsMark |= point != null && point.length() < cell.length();
+    hasGroupsIfCommaIsMark |= comma != null && comma.length() < cell.length();
     String integer =
         pointType == CellType.BIGINT ? point : commaType == CellType.BIGINT ? comma : null;
     longIntegers |= integer != null && !Cells.fitsDouble(integer);
@@ -189,7 +189,7 @@ final class NumberSurvey {
 
   /// Whether some numbers contain thousands separators, assuming this decimal mark.
   boolean hasGroups(char mark) {
-    return mark == '.' ? groupsWithPoint : groupsWithComma;
+    return mark == '.' ? hasGroupsIfPointIsMark : hasGroupsIfCommaIsMark;
   }
 
   boolean hasInfinity() {

@@ -152,9 +152,9 @@ final class ArrowDurations {
   /// Returns the position of a field in a FlatBuffer table, or 0 if the field has its default
   /// value.
   private int fieldPosition(int table, int index) {
-    int offsets = table - buffer.getInt(table);
+    int vtable = table - buffer.getInt(table);
     int entry = Short.BYTES * (index + 2);
-    int offset = entry < buffer.getChar(offsets) ? buffer.getChar(offsets + entry) : 0;
+    int offset = entry < buffer.getChar(vtable) ? buffer.getChar(vtable + entry) : 0;
     return offset == 0 ? 0 : table + offset;
   }
 }

@@ -39,16 +39,16 @@ final class LikelyCopies {
   /// (1).csv` counts as a copy only if the two files also begin alike.
   static Map<String, String> find(List<Source> files) {
     Map<String, String> originals = new TreeMap<>();
-    Map<String, Source> byStem = new HashMap<>();
-    Map<String, Source> byName = new HashMap<>();
+    Map<String, Source> byUnmarkedName = new HashMap<>();
+    Map<String, Source> byUnnumberedName = new HashMap<>();
     Comparator<Source> originalsFirst =
         Comparator.comparingInt((Source it) -> it.name().length())
             .thenComparing(it -> !TableFile.isTable(it.name()));
     for (Source file : files.stream().sorted(originalsFirst).toList()) {
-      Source sameStem = byStem.putIfAbsent(nameWithout(COPY_MARKER, file), file);
-      Source unnumbered = byName.putIfAbsent(nameWithout(NUMBERED, file), file);
-      if (sameStem != null) {
-        originals.put(file.name(), sameStem.name());
+      Source unmarked = byUnmarkedName.putIfAbsent(nameWithout(COPY_MARKER, file), file);
+      Source unnumbered = byUnnumberedName.putIfAbsent(nameWithout(NUMBERED, file), file);
+      if (unmarked != null) {
+        originals.put(file.name(), unmarked.name());
       } else if (unnumbered != null && beginAlike(file, unnumbered)) {
         originals.put(file.name(), unnumbered.name());
       }
