@@ -18,9 +18,13 @@ public record QueryPosition(int line, int column) {
   /// token matches, or if several match equally well.
   ///
   /// @param at the offset in the excerpt at which the engine's error marker begins
+  /// @param length the number of characters that the marker underlines
   public static Optional<QueryPosition> find(String sql, String excerpt, int at, int length) {
     int best = -1;
     int bestScore = 0;
+    // Line each token up with the marker. Its score is the number of characters that agree, going
+    // forwards and backwards from there. It is a candidate only if the whole token, or the whole
+    // marked text, agrees. A tie sets `best` to -1, until a token with a higher score is found.
     for (Token token : Token.split(sql)) {
       int after = commonLength(sql, token.start(), excerpt, at, 1);
       int score = after + commonLength(sql, token.start() - 1, excerpt, at - 1, -1);

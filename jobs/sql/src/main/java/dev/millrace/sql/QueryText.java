@@ -32,7 +32,10 @@ public final class QueryText {
       words("from join table describe desc show summarize pivot unpivot");
   private static final Set<String> AFTER_TABLES =
       words("select where group having order limit qualify window values");
+
+  /// Functions in which FROM isn't followed by a table, as in `extract(year FROM day)`.
   private static final Set<String> CALLS_WITH_FROM = words("extract trim substring overlay");
+
   private static final Pattern READER = Pattern.compile("read_\\w+|parquet_\\w+|sniff_csv|glob");
   private static final Set<String> CSV_READERS = words("read_csv read_csv_auto");
   private static final Set<String> PARQUET_READERS = words("read_parquet parquet_scan");
@@ -50,12 +53,16 @@ public final class QueryText {
 
   /// The scanner's state within one pair of brackets.
   private static final class Scope {
+    /// The token before the opening bracket, which in a call is the function's name.
     final String function;
+
+    /// Whether the scanner is in a FROM clause, where a comma is followed by another table.
     boolean listsTables;
 
     /// Whether the scanner is in a call's first argument, or in a list that is the first argument.
     boolean firstArgument = true;
 
+    /// Whether these are the square brackets of a list, whose commas don't end an argument.
     boolean list;
 
     Scope(String function, boolean listsTables) {
@@ -244,6 +251,8 @@ public final class QueryText {
     for (int i = 0; i < tokens.size() && !scopes.isEmpty(); i++) {
       Token token = tokens.get(i);
       Scope scope = scopes.element();
+      // An `mr://` name is recognized anywhere. A local path is recognized only in place of a
+      // table, or in the first argument of a reader function, and `'{}'` only in place of a table.
       if (token.value().startsWith(StoredName.SCHEME)
           || (tableFollows && localPaths.isLocalPath(token))
           || (tableFollows && sql.startsWith("'" + StoredName.INPUTS + "'", token.start()))) {
@@ -259,6 +268,7 @@ public final class QueryText {
         copies.put(token, SqlQuotes.string(StoredName.enginePath(token.value())));
       }
       inspectToken(previousName, token);
+      // The FROM in `IS DISTINCT FROM` or in `extract(year FROM day)` doesn't introduce a table.
       boolean beforeTable =
           BEFORE_TABLE.contains(token.keyword())
               && !previousName.equals("distinct")
@@ -271,6 +281,8 @@ public final class QueryText {
         case "from" -> scope.listsTables |= beforeTable;
         default -> scope.listsTables &= !AFTER_TABLES.contains(token.keyword());
       }
+      // The next token is in a table's place after a word such as FROM or JOIN, after an opening
+      // bracket in such a place, and after the comma or alias in `FROM a, b` or `FROM v: b`.
       tableFollows =
           beforeTable
               || (token.is("(") && tableFollows)
@@ -306,6 +318,8 @@ public final class QueryText {
     }
   }
 
+  /// Notes whether a token mentions the `filename` column, or makes the result unrepeatable: a word
+  /// such as `current_date`, a call such as `random(`, or `USING SAMPLE`.
   private void inspectToken(String previousName, Token token) {
     mentionsFilename |= token.name().equals("filename");
     repeatable &=

@@ -16,6 +16,8 @@ import java.util.List;
 /// as a path.
 ///
 /// @param text the name as written in the query
+/// @param bucket the bucket in an `mr://` name, or `BucketName.INPUTS` for any other name
+/// @param keys the keys that the name selects in that bucket, or the paths for a local name
 public record StoredName(String text, BucketName bucket, KeySelection keys) {
   public static final String SCHEME = "mr://";
 
@@ -98,7 +100,9 @@ public record StoredName(String text, BucketName bucket, KeySelection keys) {
   /// Whether this name matches the input with the given label.
   public boolean selects(String label) {
     if (local()) {
-      // '**/*.csv' must not match '../a.csv' or 'mr://lab/a.csv' from elsewhere in the query.
+      // '**/*.csv' must not match '../a.csv' or 'mr://lab/a.csv' from elsewhere in the query. So
+      // the part of the label below the name's folder must not begin with `~/`, and must not have
+      // a folder that is `.`, `..` or empty (as in `/a.csv` or `mr://`).
       return keys.selects(label) && !keys.path(label).matches("(?s)(?:~|(?:.*/)?\\.{0,2})/.*");
     }
     return isInputsPlaceholder()

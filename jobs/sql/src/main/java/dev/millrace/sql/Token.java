@@ -71,6 +71,8 @@ record Token(Kind kind, String value, int start, int end) {
     return text.toString();
   }
 
+  /// Reads the token that begins at `start`. Besides `'text'`, a string can be written `e'text'`,
+  /// which allows backslash escapes, or between dollar quotes, as in `$tag$text$tag$`.
   private static Token at(String sql, int start) {
     char first = sql.charAt(start);
     boolean escapes = sql.regionMatches(true, start, "e'", 0, 2);
@@ -98,6 +100,8 @@ record Token(Kind kind, String value, int start, int end) {
     var value = new StringBuilder();
     while (at < sql.length()) {
       char next = sql.charAt(at++);
+      // A doubled quote stands for one quote. In `e'…'`, a backslash keeps the next character as
+      // it is.
       if (at < sql.length()
           && (next == quote ? sql.charAt(at) == quote : escapes && next == '\\')) {
         value.append(sql.charAt(at++));
@@ -110,6 +114,7 @@ record Token(Kind kind, String value, int start, int end) {
     throw unclosed("quote", sql, start);
   }
 
+  /// Returns the offset just after a block comment. Block comments can be nested.
   private static int commentEnd(String sql, int start) {
     for (int at = start, depth = 0; at < sql.length(); ) {
       int change = sql.startsWith("/*", at) ? 1 : sql.startsWith("*/", at) ? -1 : 0;

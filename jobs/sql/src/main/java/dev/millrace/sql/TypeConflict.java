@@ -37,6 +37,8 @@ public enum TypeConflict {
   private final String why;
   private final String conversion;
 
+  /// @param why the description of the conflict in the question
+  /// @param conversion what the answer `types=convert` does to the values
   TypeConflict(String why, String conversion) {
     this.why = why;
     this.conversion = conversion;

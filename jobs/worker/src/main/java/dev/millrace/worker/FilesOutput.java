@@ -57,6 +57,8 @@ final class FilesOutput extends TaskOutput {
   private final List<TaskFile> finished = new ArrayList<>();
   private final List<Manifest> manifests = new ArrayList<>();
   private @Nullable OpenFile currentFile;
+
+  /// The encoded size of the list of finished files, which becomes the task's state.
   private long tableBytes = FileTable.HEAD_BYTES;
 
   FilesOutput(TaskData data, TaskOrder order, LocalAttempt attempt) {
@@ -87,6 +89,8 @@ final class FilesOutput extends TaskOutput {
     VersionId version =
         JobVersions.ofFile(
             order.job().job(), order.task().task(), order.tried().number(), names.size() - 1);
+    // The file is a single piece (number 0), is never stored inline, gets an MD5, and may be stored
+    // with fewer copies than the policy requires.
     VersionWriteSpec file =
         new VersionWriteSpec(job.bucket(), key, version, job.dataKey(), 0, false, true, false);
     currentFile = new OpenFile(name, version, data.write(file));
@@ -184,6 +188,8 @@ final class FilesOutput extends TaskOutput {
   @Override
   public void close() {
     discardCurrentFile();
+    // Unless `finish` has succeeded, the stored chunks must be discarded. Wait for the files that
+    // are still finishing, to include their chunks. `written` is null for a file that failed.
     for (FinishingFile end : finishingFiles) {
       end.written()
           .handle(

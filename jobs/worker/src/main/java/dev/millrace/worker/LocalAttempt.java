@@ -216,6 +216,9 @@ final class LocalAttempt implements Runnable {
     if (computed == null) {
       return Optional.empty();
     }
+    // The output must still become durable. For a short `--each` task, another thread waits for
+    // that, so that this one can run the pack's next task. Otherwise this thread waits itself. It
+    // first reports that its slot is free, unless there is nothing to wait for.
     if (canBePacked(computed) && parts.smallFileDiskWaitPermits().tryAcquire()) {
       return pack.leaveSlotAndTakeNext(this, () -> endInBackground(computed));
     }
@@ -290,6 +293,7 @@ final class LocalAttempt implements Runnable {
       // Without a report, the job would wait for this attempt forever.
       why = failure(ErrorCode.BUG, e);
     }
+    // After `giveUp`, the failure has already been reported, and this thread has been replaced.
     if (givenUp) {
       parts.threads().shrinkAfterReturn();
     } else {
@@ -349,6 +353,7 @@ final class LocalAttempt implements Runnable {
         .shareFor(order.job().options().limits().times(order.tried().limitFactor()));
   }
 
+  /// Called while the attempt waits for its reservation. Throws if the attempt was cancelled.
   private void noteWait() {
     waitsForResources = true;
     check();
@@ -373,6 +378,7 @@ final class LocalAttempt implements Runnable {
 
   private Computed compute(TaskTools tools) throws IOException {
     Call call = job.call(data);
+    // The time spent waiting for a slot is subtracted at both ends, so that it doesn't count.
     long begin = nanoTime() - handle.waitedNanos();
     TaskOutput output =
         call instanceof StepCall step

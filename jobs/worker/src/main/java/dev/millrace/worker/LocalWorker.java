@@ -64,6 +64,9 @@ public final class LocalWorker implements Worker {
   private volatile Consumer<TaskReport> balancer = _ -> {};
   private volatile Supplier<Equipment> equipment = () -> Equipment.UNKNOWN;
   private volatile LongSupplier scratchBytes = () -> Long.MAX_VALUE;
+
+  /// Present only if this worker is a proxy for another machine. An *offer* describes a worker's
+  /// capacity to the balancer (job scheduler).
   private volatile Optional<WorkerOffer> fixedOffer = Optional.empty();
 
   /// @param node the node id to put in task results
@@ -182,6 +185,8 @@ public final class LocalWorker implements Worker {
     }
   }
 
+  /// Keeps a result until the balancer releases it, and returns the report to send. If the attempt
+  /// was abandoned in the meantime, its output is freed and it is reported as cancelled.
   private TaskReport retainOrDiscard(TaskOrder order, TaskReport.Finished finished) {
     if (attempts.finish(order, finished.result())) {
       return finished;
@@ -250,6 +255,8 @@ public final class LocalWorker implements Worker {
     attempts.inFlight().forEach(LocalAttempt::cancel);
     // Wait for the tasks first, because they may still be finishing their files.
     threads.awaitEnd();
+    // Each background thread that finishes a small file holds a permit, so taking all the permits
+    // waits for those threads too.
     parts
         .smallFileDiskWaitPermits()
         .acquireUninterruptibly(slots * SMALL_FILE_DISK_WAITERS_PER_SLOT);

@@ -24,6 +24,7 @@ final class LogTail {
   @GuardedBy("this")
   private String input = "";
 
+  /// Holds the byte at log position `p` at index `p % BYTES`. It grows on demand up to `BYTES`.
   @GuardedBy("this")
   private byte[] ring = {};
 
@@ -46,6 +47,8 @@ final class LogTail {
         inputs.pollFirstEntry();
       }
     }
+    // Only the last `BYTES` of a long write can be kept. They are copied in two steps: `first`
+    // bytes up to the end of the ring, and the rest from its start.
     int skipped = Math.max(0, length - BYTES);
     written += skipped;
     reserve(Math.min(BYTES, written + length - skipped));
@@ -82,6 +85,7 @@ final class LogTail {
     int first = Math.min(bytes.length, BYTES - at);
     System.arraycopy(ring, at, bytes, 0, first);
     System.arraycopy(ring, 0, bytes, first, bytes.length - first);
+    // Include the input that was current at `start`, and all later ones.
     return new TaskLog(
         start,
         Bytes.copyOf(bytes),

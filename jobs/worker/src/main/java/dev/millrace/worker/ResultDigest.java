@@ -37,6 +37,10 @@ final class ResultDigest {
     return new Sha256(Bytes.copyOf(metadata.digest(output.digest())));
   }
 
+  /// Hashes one item of metadata, with its kind and length so that items can't run together.
+  ///
+  /// @param kind `f` for a file's name, `c` for a counter's name, or `s` for the state
+  /// @param number the file's offset in the output, or the counter's value
   private void add(char kind, byte[] bytes, long number) {
     metadata.update(
         ByteBuffer.allocate(Character.BYTES + Integer.BYTES + Long.BYTES)

@@ -8,11 +8,14 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
-/// Lends idle slots to tasks that can use more than one. Thread-safe.
+/// Lends idle slots to tasks that can use more than one. A *slot* is a worker's capacity to compute
+/// one task at a time, usually one core. Thread-safe.
 final class SpareSlots {
   private final SliceGate gate;
   private final TaskThreads threads;
   private final int slots;
+
+  /// Limits the helper threads to one fewer than the slots, because the task itself has one slot.
   private final Semaphore permits;
 
   SpareSlots(SliceGate gate, TaskThreads threads, int slots) {

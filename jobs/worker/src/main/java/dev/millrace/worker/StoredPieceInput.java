@@ -117,6 +117,8 @@ final class StoredPieceInput implements PieceInput {
   @Override
   public FileAttributes attributes(Segment segment) {
     int index = index(segment);
+    // Opening the reader sets `openedFile`. If the file has no modification time of its own, use
+    // the time at which it was stored, which is encoded in its version id.
     reader(index);
     Optional<Instant> stored =
         inputs

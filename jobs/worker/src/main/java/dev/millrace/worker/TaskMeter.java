@@ -93,6 +93,8 @@ final class TaskMeter {
     return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startedNanos);
   }
 
+  /// Returns the latest measurements. It is empty until there is a real sample, rather than the
+  /// zeros from [#start]. If the sample is stale, the CPU usage is reported as 0 %.
   Optional<RunningTask.Load> load() {
     return Optional.ofNullable(latest)
         .filter(sample -> sample.atNanos() != startedNanos)

@@ -66,6 +66,8 @@ final class TaskPacks {
   final class Pack {
     private @Nullable Registration reservation;
     private long reservedNanos;
+
+    /// The attempt that has just finished computing, until `add` replaces it with one that joins.
     private @Nullable LocalAttempt last;
 
     /// Waits for a reservation, unless the pack has one from its previous task.

@@ -61,11 +61,15 @@ final class TaskThreads {
   /// Waits after [#shutdown] until only lost threads are left.
   void awaitEnd() {
     while (busy()) {
-      pool.shutdown(); // Wakes all idle threads. The pool wakes one, which may be a lost one.
+      // Each call of `shutdown` wakes all idle threads, so that they exit. By itself, the pool
+      // tries to wake only one thread at a time, and gets no further if it picks a lost one.
+      pool.shutdown();
       Waits.uninterrupted(() -> pool.awaitTermination(POLL_MILLIS, TimeUnit.MILLISECONDS));
     }
   }
 
+  /// Whether work is queued, or a thread that isn't lost is still alive. The number of lost threads
+  /// is the amount by which the pool has grown beyond `maxThreads`.
   private synchronized boolean busy() {
     return !pool.getQueue().isEmpty()
         || pool.getPoolSize() > pool.getMaximumPoolSize() - maxThreads;

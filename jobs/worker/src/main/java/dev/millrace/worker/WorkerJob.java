@@ -27,6 +27,7 @@ final class WorkerJob {
   @GuardedBy("this")
   private @Nullable Call call;
 
+  /// The job's program, with its shipped files (`--ship`) resolved to exact versions.
   @GuardedBy("this")
   private @Nullable Program pinned;
 
@@ -92,6 +93,8 @@ final class WorkerJob {
         || made.number() != number
         || order.tried().number() > 1
         || order.reduction().isPresent()) {
+      // The order for a reduction, which is an aggregating job's final task, may carry the previous
+      // stage's results. Otherwise they are read from the catalog.
       List<TaskResult> parts =
           order
               .reduction()

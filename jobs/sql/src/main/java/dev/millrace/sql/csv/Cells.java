@@ -69,6 +69,8 @@ final class Cells {
     if (isInfinite(cell)) {
       return cell;
     }
+    // The other mark can only be a thousands separator, which needs three digits after it. Checking
+    // that first rejects cells such as `1,5` without running the regular expression.
     int group = cell.indexOf(decimalMark == '.' ? ',' : '.');
     boolean shortGroup = group >= 0 && cell.length() - group <= 3;
     if (shortGroup
@@ -84,6 +86,7 @@ final class Cells {
 
   /// Whether the cell is infinity, as R, Python or Java write it.
   static boolean isInfinite(String cell) {
+    // The first two tests only spare ordinary numbers, which end in a digit, the pattern match.
     return cell.length() > 2
         && cell.charAt(cell.length() - 1) > '9'
         && INFINITE.matcher(cell).matches();

@@ -28,7 +28,7 @@ record ColumnFormat(
     Optional<String> question,
     List<String> notes) {
   /// Converts a cell to DuckDB's syntax for a column of type `target`, or returns null if that is
-  /// not possible.
+  /// not possible. A missing value becomes the empty string, unless the column is text.
   @Nullable String convert(String written, CellType target) {
     String cell = Rows.trim(written);
     boolean missing = Cells.isMissing(cell);

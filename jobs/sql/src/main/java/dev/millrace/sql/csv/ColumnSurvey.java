@@ -20,6 +20,7 @@ final class ColumnSurvey {
   /// After this many text values, further cells can't change the column's type or notes.
   private static final int ENOUGH_TEXTS = 20;
 
+  /// Matches a number with a currency sign or a unit, such as `$5`, `12%` or `70 kg`.
   private static final Pattern WITH_UNIT =
       Pattern.compile("\\p{Sc} ?-?[\\d.,]+|-?[\\d.,]+(?: ?[%\\p{Sc}]| [\\p{L}°/]{1,6})");
 
@@ -36,7 +37,9 @@ final class ColumnSurvey {
   /// The type inferred so far. All numbers count as BIGINT until the decimal mark is decided.
   private CellType type = CellType.UNKNOWN;
 
+  /// The number of cells that are numbers, dates, times or booleans, as opposed to text.
   private long typedCellCount;
+
   private long textCellCount;
   private long firstTextLine;
   private String nullMarker = "";
@@ -48,7 +51,11 @@ final class ColumnSurvey {
   private boolean numbersAsTexts;
   private boolean formulas;
   private boolean singleQuotes;
+
+  /// The first line whose cell is *padded*, which means surrounded by spaces or single quotes. It
+  /// is 0 if there is none.
   private long firstPaddedLine;
+
   private boolean allPadded = true;
 
   /// The common length of all cells as written; 0 before the first cell, and -1 if the lengths
@@ -77,6 +84,7 @@ final class ColumnSurvey {
     } else if (textCellCount < ENOUGH_TEXTS) {
       CellType found = typeOf(line, cell);
       type = type.commonType(found);
+      // A formula begins with `=`, and has a cell reference such as `B2` or a call such as `SUM(`.
       formulas |= file.isWorkbook() && cell.matches("(?s)=.*[A-Z]\\$?[\\d(].*");
       if (found != CellType.VARCHAR) {
         typedCellCount++;
@@ -152,6 +160,8 @@ final class ColumnSurvey {
       return dateFormat();
     }
     List<String> notes = new ArrayList<>();
+    // Explain why a column is text only if the user may have expected another type: at least half
+    // of its values have one, or its first text is a number with a unit.
     if (type == CellType.VARCHAR && (typedCellCount >= textCellCount || firstTextHasUnit)) {
       notes.add(
           "read as text, because "
@@ -219,6 +229,8 @@ final class ColumnSurvey {
     if (answer.equals(Optional.of("text"))) {
       return format(CellType.VARCHAR, '.', TimeFormat.YEAR_FIRST, true, List.of());
     }
+    // `DateOrder` warns if it had to assume that two-digit years come last, as in `25/04/24`. A
+    // query doesn't accept that assumption, and asks the user instead.
     List<String> assumed = new ArrayList<>();
     TimeFormat chosen;
     try {

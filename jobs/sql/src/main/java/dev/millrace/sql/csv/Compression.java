@@ -18,6 +18,7 @@ public final class Compression {
   /// Decompresses a zstd file to its end to verify it, because DuckDB treats a truncated file as
   /// complete.
   ///
+  /// @param engine pinged regularly, so that this stops if the query is cancelled or times out
   /// @throws UnreadableTableException if the file is damaged
   public static void requireComplete(Source file, Engine engine) {
     if (!TableFile.isZstd(file)) {

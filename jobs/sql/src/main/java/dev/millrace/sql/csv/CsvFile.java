@@ -135,6 +135,8 @@ final class CsvFile {
   /// reached.
   boolean read(long maxRows, RowSink sink, Runnable cancellationCheck) throws IOException {
     int footer = answer(Question.FOOTER).map(Integer::parseInt).orElse(0);
+    // The last `footer` rows must be left out. So each row waits in this queue, and is passed on
+    // only when that many further rows have been read.
     Deque<Rows.Line> possibleFooter = new ArrayDeque<>();
     long count = 0;
     try (Rows rows = opening.open()) {
@@ -162,6 +164,8 @@ final class CsvFile {
     return true;
   }
 
+  /// Passes a row to `sink`, unless it repeats the header. A row with content beyond the last
+  /// column is an error. A row with too few cells is padded or skipped, as the user has answered.
   private void emitRow(Rows.Line row, RowSink sink) throws IOException {
     requireIntact(row);
     List<String> cells = row.cells();
@@ -203,6 +207,8 @@ final class CsvFile {
               .formatted(row.number()),
           ENCODINGS);
     }
+    // The row couldn't be split into cells if its only cell is its whole text, although that text
+    // begins with a quote or contains the separator.
     boolean unsplit =
         row.cells().size() == 1
             && row.cells().getFirst().equals(text)

@@ -50,6 +50,8 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
               rows);
     }
     Rows.Line first = head.first();
+    // The special case: the candidate is the second row, directly below a first row that was taken
+    // for a title only because it is one cell short, and the candidate doesn't look like a header.
     if (first.equals(rows.get(Math.min(1, rows.size() - 1)))
         && lacksOneName(file, rows.getFirst(), rows)
         && rows.getFirst().cells().size() > 1
@@ -85,6 +87,9 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     if (index == 0 || TableHead.followsGap(rows, index)) {
       return Optional.empty();
     }
+    // The earlier row must have as many cells as `header`, no values, and content in at least its
+    // second cell or a later one. If `header` itself looks like a header, the earlier row must also
+    // be filled up to at most one cell short of it.
     int leastWidth =
         Math.max(2, hasWordAboveValues(header, rows) ? filledWidth(header.cells()) - 1 : 0);
     return rows.stream()
@@ -125,7 +130,8 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
                 || row.cells().stream().allMatch(cell -> cell.matches("[-=]*")));
   }
 
-  /// Whether a row has a word above a column of numbers or dates.
+  /// Whether a row has a word above a column of numbers or dates. A word is a cell without digits,
+  /// `<` or `>`, or a unit such as `1/min`.
   private static boolean hasWordAboveValues(Rows.Line header, List<Rows.Line> rows) {
     List<List<String>> data = rowsBelow(header, rows).toList();
     return IntStream.range(0, header.cells().size())
@@ -176,6 +182,9 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     boolean numberedFromOne =
         IntStream.range(0, data.size())
             .allMatch(i -> data.get(i).cells().getFirst().equals(Integer.toString(i + 1)));
+    // Row names are distinct, and are either quoted numbers from 1 on, as R writes them, or labels
+    // next to columns of values. Labels prove nothing in a comma-separated file, where the extra
+    // cell may come from a decimal comma.
     boolean proven =
         distinct
             && (file.separator().equals(",")
@@ -210,6 +219,7 @@ record CsvHeader(List<String> written, List<String> names, long lastLine) {
     while (file.isWorkbook() && cells.size() < dataWidth) {
       cells.add("");
     }
+    // Keep the columns up to the last one that has a name or content, and at least one.
     return new CsvHeader(
         cells,
         uniqueNames(

@@ -163,6 +163,7 @@ public final class CsvTable {
   public String select(String scratchFile, Optional<String> pathColumn, TypeConflict.Choice choice)
       throws IOException {
     resolveDecimalMarks();
+    // Merge the files' columns by name. `formats` is keyed by column and then by file.
     Map<String, Map<String, ColumnFormat>> formats = new HashMap<>();
     for (FileSurvey survey : files) {
       for (int i = 0; i < survey.columns().size(); i++) {
@@ -182,6 +183,8 @@ public final class CsvTable {
     columns.replaceAll(
         (key, column) -> column.withConflictChoice(formats.getOrDefault(key, Map.of()), choice));
     List<TableColumn> all = List.copyOf(columns.values());
+    // The table is a union of the scratch file and the direct scans. Each has the table's columns
+    // in the same order, and then the file's path, so the outer SELECT can use positions like `#1`.
     var union = new StringJoiner(" UNION ALL ");
     if (files.stream().anyMatch(FileSurvey::scannedAllRows)) {
       engine.write(scratchFile, out -> convert(all, pathColumn.isPresent(), out));
@@ -248,6 +251,7 @@ public final class CsvTable {
         CsvWriter.builder()
             .lineDelimiter(LineDelimiter.LF)
             .build(new ZstdOutputStreamNoFinalizer(out, 1), UTF_8)) {
+      // The header is only a placeholder: `select` gives DuckDB the column names and types.
       writer.writeRecord(Collections.nCopies(all.size() + 1, "name"));
       for (FileSurvey survey : files) {
         if (survey.scannedAllRows()) {

@@ -35,7 +35,9 @@ final class DirectScan {
 
   private DirectScan() {}
 
-  /// Whether a file's first rows indicate that a direct scan will succeed.
+  /// Whether a file's first rows indicate that a direct scan will succeed. The file must be plain
+  /// CSV without title lines or a footer, whose cells need no conversion. At least one column must
+  /// have no empty cells, because [#dataRowCondition] uses such columns to recognize data rows.
   static boolean isApplicable(FileSurvey survey) throws IOException {
     CsvFile file = survey.file();
     return file.separator().matches("[,;|\t]")
@@ -49,6 +51,7 @@ final class DirectScan {
         && survey.columns().stream().anyMatch(ColumnFormat::hasNoEmptyCells);
   }
 
+  /// Whether the first two bytes are a byte order mark, or include a zero byte.
   private static boolean isUtf16Or32(Source file) throws IOException {
     try (InputStream in = TableFile.unpacked(file)) {
       return HexFormat.of().formatHex(in.readNBytes(2)).matches("fffe|feff|00..|..00");
@@ -67,6 +70,8 @@ final class DirectScan {
   static Form form(FileSurvey survey, List<TableColumn> columns) {
     CsvFile file = survey.file();
     int[] positions = survey.positions(columns);
+    // The file's cells are read as the text columns `c0`, `c1` and so on. The inner SELECT casts
+    // them to `v0`, `v1` and so on (`casts`), and the outer one validates each pair (`cells`).
     var cells = new StringBuilder();
     var casts = new StringBuilder();
     for (int i = 0; i < positions.length; i++) {

@@ -116,6 +116,7 @@ record FileSurvey(
         && columns.get(at).decimalMark() == ',';
   }
 
+  /// Passes each cell to its column's survey, and keeps what is needed to recognize a footer.
   private static final class Collector implements CsvFile.RowSink {
     final List<ColumnSurvey> columns;
     long lastLine;
@@ -156,7 +157,8 @@ record FileSurvey(
           || lastRow.stream().filter(cell -> !cell.isEmpty()).limit(1).anyMatch(TOTALS::contains)
           || (hasOnlyFirstCell
               && (columns.getFirst().hasOnlyTextIn(lastLine)
-                  || (lastRow.getFirst().contains(" ") && !TableStart.isValue(lastRow.getFirst()))));
+                  || (lastRow.getFirst().contains(" ")
+                      && !TableStart.isValue(lastRow.getFirst()))));
     }
   }
 }

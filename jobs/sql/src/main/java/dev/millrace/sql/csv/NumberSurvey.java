@@ -26,7 +26,11 @@ final class NumberSurvey {
       Set<Character> inAllFiles) {}
 
   private final String separator;
+
+  /// Numbers such as `1.5`, which are valid only if the decimal mark is a point.
   private final Occurrences points = new Occurrences();
+
+  /// Numbers such as `1,5`, which are valid only if the decimal mark is a comma.
   private final Occurrences commas = new Occurrences();
 
   /// Numbers such as `12.500`, in which the punctuation may be either a decimal mark or a thousands
@@ -74,6 +78,7 @@ final class NumberSurvey {
       unclearPoint |= both && cell.contains(".");
       unclearComma |= both && cell.contains(",");
     }
+    // Normalizing removes thousands separators, so a shorter result shows that the cell had some.
     hasGroupsIfPointIsMark |= point != null && point.length() < cell.length();
     hasGroupsIfCommaIsMark |= comma != null && comma.length() < cell.length();
     String integer =
@@ -83,6 +88,7 @@ final class NumberSurvey {
     plus |= cell.charAt(0) == '+';
     minus |= cell.charAt(0) == '-' || cell.charAt(0) == '−';
     onlyIpAddresses = onlyIpAddresses && cell.matches("\\d+(?:\\.\\d+){3}");
+    // A list of ticked options is one digit, or two in ascending order: `1,3`, but not `3,1`.
     onlyLists =
         onlyLists
             && (cell.length() == 1

@@ -157,6 +157,7 @@ public final class EngineMain {
         file.write(block);
       }
     } catch (IOException e) {
+      // Discard the rest of the file's blocks, so that they aren't mistaken for the next request.
       while (block.length > 0) {
         block = readBlock();
       }

@@ -62,7 +62,8 @@ public final class EngineProcess {
         parts.forEach(part -> files.put("lib/" + part.getFileName(), part));
       }
     } else {
-      // The launcher has not prepared this build, so the driver unpacks its library at each start.
+      // `deploy/build.sh` normally extracts DuckDB's native library into that folder. Without it,
+      // the driver unpacks the library from its jar at each start.
       files.put("lib/driver.jar", driver);
     }
     return files;

@@ -66,6 +66,8 @@ final class ArrowDurations {
     }
     try {
       at += KEY.length();
+      // The length of the Base64 value is a varint: seven bits in each byte, lowest first, with the
+      // top bit set in every byte but the last.
       int length = 0;
       int shift = 0;
       do {
@@ -83,6 +85,8 @@ final class ArrowDurations {
     }
   }
 
+  /// Returns the end of the footer as one character for each byte. A Parquet file ends with the
+  /// footer, its four-byte length, and the four bytes `PAR1`.
   private static String footer(Source file) {
     long end = file.sizeBytes() - TRAILER_BYTES;
     if (end < 0) {
@@ -118,6 +122,7 @@ final class ArrowDurations {
   private void addAll(int slot, List<String> parent, boolean childrenHaveNames) {
     Objects.checkIndex(parent.size(), MAX_DEPTH);
     Set<String> taken = new HashSet<>();
+    // A vector is a four-byte count followed by one offset for each element, so `i` starts at 1.
     for (int i = 1; slot != 0 && i <= buffer.getInt(followOffset(slot)); i++) {
       Objects.checkIndex(fieldCount++, MAX_FIELDS);
       int field = followOffset(followOffset(slot) + i * Integer.BYTES);
@@ -130,6 +135,7 @@ final class ArrowDurations {
       int tag = buffer.get(fieldPosition(field, FIELD_TYPE_TAG));
       if (tag == DURATION_TAG) {
         int unit = fieldPosition(followOffset(fieldPosition(field, FIELD_TYPE)), DURATION_UNIT);
+        // If the unit isn't stored, it has the default value 1, which means milliseconds.
         unitsPerSecondByPath.put(path, UNITS_PER_SECOND.get(unit == 0 ? 1 : buffer.getShort(unit)));
       }
       addAll(fieldPosition(field, FIELD_CHILDREN), path, tag == STRUCT_TAG);
@@ -152,6 +158,9 @@ final class ArrowDurations {
   /// Returns the position of a field in a FlatBuffer table, or 0 if the field has its default
   /// value.
   private int fieldPosition(int table, int index) {
+    // A table begins with the distance back to its vtable. That is an array of two-byte numbers:
+    // its own size, the table's size, and then each field's offset in the table. A field beyond
+    // the end of the vtable is absent.
     int vtable = table - buffer.getInt(table);
     int entry = Short.BYTES * (index + 2);
     int offset = entry < buffer.getChar(vtable) ? buffer.getChar(vtable + entry) : 0;

@@ -54,9 +54,16 @@ final class DeltaLog {
   private final TableFiles table;
   private final ParquetActions parquet;
   private final Map<String, List<Source>> logsByRoot = new TreeMap<>();
+
+  /// The tables whose logs were used to select files.
   private final List<String> appliedRoots = new ArrayList<>();
+
+  /// The SQL types of the partition columns in those tables' schemas, by name.
   private final Map<String, String> partitions = new LinkedHashMap<>();
+
+  /// The SQL types of all other columns in those schemas, by name.
   private final Map<String, String> columns = new LinkedHashMap<>();
+
   private boolean empty;
 
   /// @param inputs all inputs of the job, in the order of their labels
@@ -154,6 +161,10 @@ final class DeltaLog {
   private boolean logSelectsFiles(
       String root, List<Source> files, Snapshot snapshot, boolean wholeHistory) {
     StoredName name = table.name();
+    // The log applies in two cases. In the first, its history is incomplete, but the name starts at
+    // the table's folder or above it, so it doesn't single out a subfolder. In the second, some
+    // matching file evidently belongs to the table: it is part of the log, is in the table's folder
+    // or a partition folder, or is in a subfolder that the log mentions.
     if ((!wholeHistory
             && !name.isInputsPlaceholder()
             && root.startsWith(name.labelPrefix() + name.folder()))
@@ -281,6 +292,9 @@ final class DeltaLog {
     }
   }
 
+  /// Applies the actions in the log files of `segment` in order, to get the table's newest version.
+  /// A *sidecar* is a further file of actions that a checkpoint refers to, and is read right after
+  /// it. References to sidecars within a sidecar are ignored.
   private Snapshot replay(String root, DeltaSegment<Source> segment) throws IOException {
     Map<String, JsonNode> live = new TreeMap<>();
     Set<String> usedFolders = new HashSet<>();

@@ -161,6 +161,7 @@ final class EngineErrors {
     if (!excerpt.find()) {
       return Optional.empty();
     }
+    // The carets' offset in the quoted text is their indentation, less the width of `LINE n: `.
     int at = excerpt.group(2).length() - (excerpt.start(1) - excerpt.start());
     return QueryPosition.find(sql, excerpt.group(1), at, excerpt.group(3).length());
   }

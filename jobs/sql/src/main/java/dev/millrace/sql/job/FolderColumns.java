@@ -20,6 +20,7 @@ final class FolderColumns {
   private static final Pattern FOLDER = Pattern.compile("(?<=/)([^/=]+)=([^/=]*)(?=/)");
   private static final List<String> NULLS = List.of("", "NULL", "__HIVE_DEFAULT_PARTITION__");
 
+  /// The values that occur in the folder names for each column, except those that mean NULL.
   private final Map<String, Set<String>> values = new TreeMap<>();
 
   private final Map<String, String> declared;
@@ -82,7 +83,8 @@ final class FolderColumns {
       return "BIGINT";
     }
     // Use DOUBLE only if no value would change: as numbers, the versions 1.10 and 1.1 would be
-    // equal.
+    // equal. So the pattern allows at most 16 characters, and no leading zeros or trailing zeros
+    // other than `.0`. The count rejects pairs such as 1 and 1.0.
     if (values.stream()
             .allMatch(it -> it.matches("(?=.{1,16}$)-?(?:0|[1-9]\\d*)(?:\\.(?:0|\\d*[1-9]))?"))
         && values.stream().map(Double::valueOf).distinct().count() == values.size()) {
@@ -91,6 +93,7 @@ final class FolderColumns {
     if (values.stream().allMatch(FolderColumns::isDate)) {
       return "DATE";
     }
+    // The time after a ten-character date. Its space and colons may be URL-encoded.
     String time = "(?:[T ]|%20)(?:[01]\\d|2[0-3])(?:(?::|%3A)[0-5]\\d){2}(?:\\.\\d{1,6})?";
     return values.stream().allMatch(it -> it.matches(".{10}" + time) && isDate(it.substring(0, 10)))
         ? "TIMESTAMP"

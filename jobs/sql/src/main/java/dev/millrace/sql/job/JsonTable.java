@@ -123,6 +123,8 @@ final class JsonTable {
     return fields;
   }
 
+  /// Whether the parser is directly inside a row: a top-level object, or an object in a top-level
+  /// array.
   private static boolean isRow(JsonStreamContext context) {
     return context.inObject()
         && (context.getParent().inRoot()
@@ -139,6 +141,7 @@ final class JsonTable {
               InputStream in = TableFile.unpacked(file)) {
             in.transferTo(packed);
           } catch (IOException _) {
+            // The write to the engine may have failed rather than the read. If so, `ping` throws.
             engine.ping();
             throw TableFile.damaged(file.name());
           }
@@ -206,6 +209,7 @@ final class JsonTable {
     List<Column> columns = engine.describe(readJsonCall(files, Optional.empty(), ""));
     SqlType rows = SqlType.ofRows(columns);
     headers.add(columns.stream().map(Column::name).toList());
+    // DuckDB infers the type JSON for a field whose values have no common type.
     hasMixedTypes |=
         rows.kinds().containsValue("JSON")
             || columns.stream().anyMatch(it -> isoFlagsAcrossFiles(it, files).size() > 1);
@@ -250,6 +254,7 @@ final class JsonTable {
     if (doubles.isEmpty()) {
       return Set.of();
     }
+    // Read those fields again as text, and get one row for each: whether any value loses digits.
     String tests =
         doubles.stream()
             .map(path ->
@@ -304,6 +309,7 @@ final class JsonTable {
         .collect(toSet());
   }
 
+  /// Returns SQL that maps the column `path` from a recompressed copy back to the original file.
   private String originalPathExpression(String path) {
     var cases = new StringBuilder();
     paths.forEach((read, stored) -> {

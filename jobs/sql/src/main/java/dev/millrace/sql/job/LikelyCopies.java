@@ -39,6 +39,8 @@ final class LikelyCopies {
   /// (1).csv` counts as a copy only if the two files also begin alike.
   static Map<String, String> find(List<Source> files) {
     Map<String, String> originals = new TreeMap<>();
+    // Each map keeps the first file for a name without its markers. The shortest name is taken for
+    // the original, so the files are visited in that order.
     Map<String, Source> byUnmarkedName = new HashMap<>();
     Map<String, Source> byUnnumberedName = new HashMap<>();
     Comparator<Source> originalsFirst =

@@ -61,6 +61,8 @@ final class ParquetTable {
         var member =
             new Member(file.name(), new HashMap<>(ArrowDurations.unitsPerSecondByPath(file)));
         Map<List<String>, String> kinds = rows.kinds();
+        // Keep only the durations that DuckDB reads as integers. Their unit then counts as their
+        // type, so that files with different units are not read together.
         member.durations().keySet().removeIf(path -> !"BIGINT".equals(kinds.get(path)));
         member.durations().forEach((path, units) -> kinds.put(path, units + " per second"));
         filesByColumnTypes.computeIfAbsent(kinds, _ -> new ArrayList<>()).add(member);
@@ -111,6 +113,8 @@ final class ParquetTable {
       return files.stream().map(List::of).toList();
     }
     List<String> paths = files.stream().map(it -> StoredName.enginePath(it.name())).toList();
+    // `place` is a file's index in `files`, and `form` is a hash of its schema. Each result row
+    // lists the indexes of one group, such as `0 2 3`.
     String query =
         """
         SELECT '', string_agg(place::VARCHAR, ' ' ORDER BY place) FROM (

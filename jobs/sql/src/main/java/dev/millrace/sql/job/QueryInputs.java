@@ -97,6 +97,7 @@ final class QueryInputs {
     return hasOtherFiles ? results : Set.of();
   }
 
+  /// Returns the first bytes of an input as text, or an empty string if there is no such input.
   private String head(String label) {
     return heads.computeIfAbsent(
         label,
@@ -110,7 +111,9 @@ final class QueryInputs {
   }
 
   /// Returns the files to expose in the sandbox for the engine to open directly, keyed by bucket
-  /// and key.
+  /// and key. These are the Parquet checkpoints of Delta logs, the files that the query passes to
+  /// DuckDB's reader functions, and all files of tables except small CSV files, which the worker
+  /// converts itself.
   Map<String, StoredFile> filesForEngine(QueryText query) {
     Map<String, StoredFile> files = new HashMap<>();
     Stream.of(
@@ -152,6 +155,7 @@ final class QueryInputs {
     @Override
     public void transferTo(long offset, long length, OutputStream sink) {
       file.transferTo(offset, length, sink);
+      // A file may be read several times. Count only the bytes that keep its total within its size.
       piece.progress(
           readBytes.addAndGet(Math.clamp(sizeBytes() - counted.getAndAdd(length), 0, length)));
     }

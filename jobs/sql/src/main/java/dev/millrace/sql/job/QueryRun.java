@@ -65,7 +65,9 @@ final class QueryRun {
   }
 
   /// Attempts the query once. Returns false if it failed but should be retried, either with
-  /// `filename` visible or without sampling.
+  /// `filename` visible or without sampling. Hiding `filename` breaks a query such as `SELECT
+  /// filename FROM (SELECT * FROM …)`, and sampling fails if a later row doesn't fit the types of
+  /// the first rows.
   private boolean tryCompute(ResultFile result) throws IOException {
     try {
       compute(result);

@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 /// Tracks the columns of one table whose names differ only in case. SQL can't tell `t` from `T`, so
 /// the readers rename the second one to `T_1`. Not thread-safe.
 final class RenamedColumns {
-  /// Maps each name in a file to the lower-case names under which SQL sees it.
+  /// Maps each name in a file to the lower-case names under which SQL sees it. There are several if
+  /// the files disagree: `T` is `t_1` in a file with `t, T`, but `t` in a file with only `T`.
   private final Map<String, Set<String>> sqlNames = new HashMap<>();
 
   private final Map<String, String> columns = new TreeMap<>();
@@ -23,6 +24,7 @@ final class RenamedColumns {
 
   /// Adds the columns of a file, given both as written in the file and as named by its reader.
   void add(List<String> written, List<String> names) {
+    // Skip unnamed columns and exact duplicates, which are renamed for reasons other than case.
     Set<String> seen = new HashSet<>(Set.of(""));
     for (int i = 0; i < Math.min(written.size(), names.size()); i++) {
       String nameInFile = written.get(i);

@@ -24,7 +24,8 @@ final class ResultFile {
   /// Matches the start of a cell that a spreadsheet would evaluate as a formula.
   private static final String FORMULA = "^[-=+@\\t\\r]";
 
-  /// Matches either a quoted name, or a 128-bit integer type in group 1.
+  /// Matches a 128-bit integer type in group 1. It also matches quoted names, only so that a search
+  /// skips over them.
   private static final Pattern HUGEINT_TYPE =
       Pattern.compile("\"[^\"]*\"|'[^']*'|\\b(U?HUGEINT)(?![\\w ])");
 
@@ -84,6 +85,8 @@ final class ResultFile {
         forSpreadsheet() ? column.name().replaceFirst(FORMULA, "'$0") : column.name());
   }
 
+  /// Returns the SQL expression that prepares a column for the result format. In the templates, `$`
+  /// stands for `value`.
   private String cell(String value, Column column) {
     String template =
         switch (query.format()) {

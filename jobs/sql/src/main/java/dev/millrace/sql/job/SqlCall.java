@@ -68,6 +68,7 @@ record SqlCall(Query query, QueryText text, Optional<Subprocess.Runner> runner) 
         context.inputCount());
     Subprocess.Runner sandbox = runner.orElseThrow();
     var inputs = new QueryInputs(input, context::check);
+    // A `limitFactor` above 1 marks a retry after the query hit a limit, so it isn't small.
     boolean small = input.sizeBytes() <= SMALL_BYTES && context.limitFactor() == 1;
     List<String> notes = new ArrayList<>();
     try {
@@ -86,6 +87,9 @@ record SqlCall(Query query, QueryText text, Optional<Subprocess.Runner> runner) 
     return Bytes.EMPTY;
   }
 
+  /// Returns the limits for the DuckDB process. It gets one core for each thread, unless the query
+  /// has `--fixed-cores`, and its process limit is raised to allow for those threads. A small
+  /// query's scratch space is capped at its memory limit, so that the sandbox keeps it in memory.
   private TaskLimits limits(TaskLimits allowed, boolean small) {
     int threads =
         small

@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// A DuckDB type, parsed into a tree. A *path* identifies a nested value by the lower-case names of
-/// the children that lead to it. Immutable.
+/// the children that lead to it. For example, in a column `visits` of type `STRUCT(day DATE)[]`,
+/// the dates have the path `visits`, `[]`, `day`. Immutable.
 ///
 /// @param kind the name of a scalar type, or [#LIST], [#MAP] or [#STRUCT]
 /// @param children the fields of a struct. A list or map has the single child [#ITEM]. A map's
@@ -31,6 +32,8 @@ record SqlType(String kind, Map<String, SqlType> children) {
   static final String ITEM = "[]";
 
   private static final Pattern ARRAY = Pattern.compile("(?s)(.*)\\[\\d*]");
+
+  /// Matches a struct field: its quoted name (group 1) or plain name (2), and then its type (3).
   private static final Pattern FIELD =
       Pattern.compile("(?s)(?:\"((?:[^\"]++|\"\")*+)\"|(\\S+)) (.*)");
 
@@ -77,6 +80,8 @@ record SqlType(String kind, Map<String, SqlType> children) {
         quoted == null ? field.group(2) : quoted.replace("\"\"", "\""), field.group(3));
   }
 
+  /// Splits the text in the outer brackets at its commas, except those in quotes or in further
+  /// brackets. `MAP(VARCHAR, DECIMAL(9, 2))` gives `VARCHAR` and `DECIMAL(9, 2)`.
   private static List<String> arguments(String call) {
     List<String> arguments = new ArrayList<>();
     int start = call.indexOf('(') + 1;
@@ -162,6 +167,8 @@ record SqlType(String kind, Map<String, SqlType> children) {
     if (!replacement.equals(value)) {
       return replacement;
     }
+    // Collect the children that change: `name := expression` for a struct's field, and
+    // `lambda item_1: expression` for the items of a list or map.
     var changes = new StringJoiner(", ");
     children.forEach((name, type) -> {
       String before = member(value, name, path.size());

@@ -77,6 +77,8 @@ final class TableViews {
         new FolderColumns(
             files.stream().map(it -> StoredName.enginePath(it.name())).toList(),
             delta.partitionColumnTypes());
+    // Each row needs its file's path if `filename` or folder columns are derived from it. An empty
+    // Delta table has no files, and its query always includes the path column.
     Optional<String> path =
         wantsFilename || !folders.isEmpty() || files.isEmpty()
             ? Optional.of(PATH_COLUMN)
@@ -149,6 +151,8 @@ final class TableViews {
     List<String> all =
         new ArrayList<>(
             hidesFilename ? text.statementsHidingFilename(withFilename) : text.statements());
+    // A renamed name is replaced only if it must mean that column, which requires a query with a
+    // single table. Any other use of it, or of a renamed struct field, is refused as ambiguous.
     boolean oneTable = text.tables().size() == 1 && text.rawFiles().isEmpty();
     for (RenamedColumns renamed : renamings) {
       all.replaceAll(it -> ColumnReferences.resolve(it, renamed.fields(), false));

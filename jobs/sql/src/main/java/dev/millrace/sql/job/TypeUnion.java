@@ -59,6 +59,7 @@ final class TypeUnion {
       SqlType rows,
       Map<List<String>, String> kinds,
       Map<List<String>, UnaryOperator<String>> changes) {
+    /// Registers a conversion. It replaces the whole value, so the paths inside it are forgotten.
     void change(List<String> path, UnaryOperator<String> change) {
       changes.put(path, change);
       kinds
@@ -133,6 +134,9 @@ final class TypeUnion {
     }
   }
 
+  /// Whether the parts in `some`, which all have the type `kind` at `path`, have no values there.
+  /// Text that consists only of missing-value markers counts as no values too, provided that a part
+  /// of another type has real values. The user then gets a note.
   private boolean isEmpty(String kind, List<Member> some, List<String> path) throws IOException {
     if (!anyValueMatches(some, path, value -> value + " IS NOT NULL")) {
       return true;
@@ -189,6 +193,7 @@ final class TypeUnion {
             member -> member.change(path, value -> converted(value, kind, target, member, path))));
   }
 
+  /// Chooses the type to which all parts convert their values at `path`.
   private String target(List<String> path, Map<String, List<Member>> byKind) throws IOException {
     Set<String> kinds = byKind.keySet();
     if (kinds.stream().anyMatch(NESTED::contains)) {
@@ -235,6 +240,8 @@ final class TypeUnion {
     if (!anyValueMatches(fine, path, value -> "epoch_ns(" + value + ") % 1000 <> 0")) {
       return micros;
     }
+    // Nanosecond timestamps cover only the years 1678 to 2261. If another part has a value outside
+    // them, apply the user's answer. Without an answer, `converted` asks when that value is read.
     if (choice != TypeConflict.Choice.ASK
         && anyValueMatches(coarse, path, value -> overflows(value, nanos))) {
       return choice == TypeConflict.Choice.TEXT ? TEXT : micros;
@@ -261,6 +268,8 @@ final class TypeUnion {
                 .formatted(value, pattern, CsvTable.missingValueCondition(value)));
   }
 
+  /// Returns the widest numeric type. If a value doesn't fit it and the user has answered the
+  /// `types` question, returns text or DOUBLE instead. Without an answer, [#converted] asks.
   private String commonNumericType(List<String> path, Map<String, List<Member>> byKind)
       throws IOException {
     String widest = widest(byKind.keySet());
@@ -289,6 +298,9 @@ final class TypeUnion {
         .replace("FLOAT", "DOUBLE");
   }
 
+  /// Returns the SQL expression that converts `value` from the type `kind` to `target`. If the user
+  /// hasn't answered the `types` question, the expression stops the query with that question when
+  /// it meets a value that the conversion might change.
   private String converted(
       String value, String kind, String target, Member member, List<String> path) {
     Function<TypeConflict, String> question =

@@ -42,6 +42,9 @@ public final class ByteSearch {
 
   /// Returns a word with the highest bit set in each byte that equals `value`.
   private static long matches(byte[] bytes, int at, char value) {
+    // The XOR turns each matching byte into zero. Adding 0x7f to a byte's low seven bits sets its
+    // high bit unless they are all zero, and `| word` covers the high bit itself. So only a zero
+    // byte ends up without its high bit, and the result is the inverse of those bits.
     long word = (long) WORDS.get(bytes, at) ^ (ONES * value);
     return ~(((word & LOW_BITS) + LOW_BITS) | word | LOW_BITS);
   }

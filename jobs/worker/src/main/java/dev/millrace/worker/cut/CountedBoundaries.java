@@ -23,6 +23,9 @@ final class CountedBoundaries implements RecordBoundaries {
   /// Caches, for each input, the number of lines before each position that has been reached.
   private final Map<Integer, NavigableMap<Long, Long>> counts = new ConcurrentHashMap<>();
 
+  /// @param headerLines the number of lines before the first record
+  /// @param linePrefix if present, it identifies the header lines, and `headerLines` is ignored
+  /// @param recordLines the number of lines in each record
   CountedBoundaries(int headerLines, Optional<HeaderLinePrefix> linePrefix, int recordLines) {
     this.linePrefix = linePrefix;
     this.headerLines = headerLines;
@@ -35,6 +38,9 @@ final class CountedBoundaries implements RecordBoundaries {
     return true;
   }
 
+  /// Returns the byte offset of the first record that begins at or after the byte offset `line`,
+  /// which is the start of a line. For example, with one header line and four lines per record,
+  /// records begin after 1, 5, 9, … lines. If 6 lines precede `line`, 3 more are skipped.
   @Override
   public long skip(InputBytes input, long line) {
     long next = line;
