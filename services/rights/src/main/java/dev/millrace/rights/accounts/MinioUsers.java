@@ -91,7 +91,7 @@ record MinioUsers(
 
   private Imported user(Caller caller, MinioUser user) {
     Optional<Row<Account>> earlier = importedAccount(user.name());
-    Account before = earlier.map(Row::value).orElseGet(() -> blank(user.name()));
+    Account before = earlier.map(Row::value).orElseGet(() -> newAccountFor(user.name()));
     Account account =
         before.with(before.role(), before.enabled() && user.enabled(), before.mayRunCommands());
     List<String> differences = new ArrayList<>();
@@ -130,7 +130,7 @@ record MinioUsers(
 
   private Imported addUser(Caller caller, AddMinioUser user) {
     Optional<Row<Account>> earlier = importedAccount(user.name());
-    Account before = earlier.map(Row::value).orElseGet(() -> blank(user.name()));
+    Account before = earlier.map(Row::value).orElseGet(() -> newAccountFor(user.name()));
     if (before.role() == Role.ADMINISTRATOR) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
@@ -159,7 +159,7 @@ record MinioUsers(
     return new Imported(Optional.of(account.name()), List.of());
   }
 
-  private Account blank(String source) {
+  private Account newAccountFor(String source) {
     return users.newAccount(freeName(source, it -> accountLookup.find(it).isEmpty()));
   }
 
