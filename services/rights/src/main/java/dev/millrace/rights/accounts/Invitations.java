@@ -33,7 +33,7 @@ record Invitations(
   private static final int SECRET_BYTES = 24;
   private static final Pattern CODE = Pattern.compile("([0-9a-f]{16})[0-9a-f]{48}");
 
-  /// An invitation, keyed by its account's id.
+  /// An invitation, keyed by its account's id. Only the hash of its code is stored.
   record Stored(String sha256, long expiresMillis) {}
 
   static final Kind<Stored> KIND =
@@ -56,6 +56,7 @@ record Invitations(
     }
     String code = row.key() + Text.hex(parts.randomBytes(SECRET_BYTES));
     var stored = new Stored(hash(code), parts.clock().currentMillis() + LIFETIME.toMillis());
+    // Rewrite the account unchanged, so that the commit fails if it has changed since the check.
     parts
         .records()
         .change(

@@ -56,6 +56,8 @@ record KeyLimits(Catalog catalog, Records records) {
         policy);
   }
 
+  /// Returns the intersection of an account's grants with a limit. An administrator has access to
+  /// everything without grants, so one is made up for the limit's bucket, or for every bucket.
   private List<Grant> grants(Caller account, KeyLimit limit) {
     Stream<Grant> all =
         account.administrator()

@@ -50,6 +50,9 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
   record Approver(String account, String session) {}
 
   /// A pending login request, keyed by its code.
+  ///
+  /// @param sha256 the hash of the program's secret
+  /// @param approver empty until the request has been approved
   record Stored(
       String sha256,
       String label,
@@ -87,6 +90,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
           "sign-in: too many requests from your address are waiting for approval: try again in ten minutes");
     }
     List<RecordChange> changes = new ArrayList<>();
+    // Delete the expired requests, and as many of the oldest as it takes to fit the new one in.
     for (Row<Stored> row : all) {
       if (!isUnexpired(row) || all.size() - changes.size() >= MAX_REQUESTS) {
         changes.add(KIND.delete(row.key()));
@@ -164,6 +168,8 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
         false);
   }
 
+  /// Finds the pending request whose code a user typed. Wrong codes are rate-limited like wrong
+  /// passwords.
   private Row<Stored> undecided(Caller caller, String typed) {
     String code = typed.replaceAll("[\\s-]", "").toUpperCase(Locale.ROOT);
     Optional<Row<Stored>> found =
@@ -188,6 +194,7 @@ record LoginApprovals(Accounts.Parts parts, Credentials credentials, SignIn sign
         "sign-in: it was refused, or not approved in time: log in again");
   }
 
+  /// Returns the start of the secret's hash in Base32, which has five bits per character.
   private static String codeOf(String secret) {
     return Totp.base32(Arrays.copyOf(hash(secret).value().toArray(), CODE_CHARS * 5 / Byte.SIZE));
   }

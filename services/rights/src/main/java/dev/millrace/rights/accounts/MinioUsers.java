@@ -89,6 +89,10 @@ record MinioUsers(
     return new Imported(Optional.of(name), differences);
   }
 
+  /// Imports a user with their policies and groups, or updates the account from an earlier import.
+  /// In MinIO, a user's name is also the id of their access key. An import can disable an account,
+  /// but never enables one. `differences` tells the administrator how the result differs from
+  /// MinIO.
   private Imported user(Caller caller, MinioUser user) {
     Optional<Row<Account>> earlier = importedAccount(user.name());
     Account before = earlier.map(Row::value).orElseGet(() -> newAccountFor(user.name()));
@@ -128,6 +132,8 @@ record MinioUsers(
     return new Imported(Optional.of(account.name()), differences);
   }
 
+  /// Adds a user as MinIO's `mc admin` does: creates or enables the account, and sets its secret
+  /// key. Unlike an import, it keeps an existing account's policies and groups.
   private Imported addUser(Caller caller, AddMinioUser user) {
     Optional<Row<Account>> earlier = importedAccount(user.name());
     Account before = earlier.map(Row::value).orElseGet(() -> newAccountFor(user.name()));
@@ -163,6 +169,8 @@ record MinioUsers(
     return users.newAccount(freeName(source, it -> accountLookup.find(it).isEmpty()));
   }
 
+  /// Creates a service account, whose policy is given in MinIO's form. If the requested id or
+  /// secret is empty, a random one is generated.
   private IssuedAccessKey addKey(Caller caller, ChosenKey request) {
     CreateKey requestedKey = request.key();
     Row<Account> parent =
@@ -302,6 +310,7 @@ record MinioUsers(
         .findFirst();
   }
 
+  /// @param key an account's id, or the result of [AttachedPolicies#keyOfGroup]
   private Optional<String> sourceName(String key) {
     return parts
         .records()

@@ -101,6 +101,8 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
   /// Lists the policies, each with the accounts and groups to which it is attached. An imported
   /// account keeps its own copy of a policy, which is listed separately if it differs.
   private List<NamedPolicy> list() {
+    // Start with one entry per defined policy, keyed by its name and then by its enforced text.
+    // Then add each holder to the entry for the text that applies to it, creating one if necessary.
     Map<String, Map<String, NamedPolicy>> byNameAndText = new TreeMap<>();
     Map<String, Definition> defined = new HashMap<>();
     BUILT_IN.keySet().forEach(name -> defined.put(name, builtIn(name).orElseThrow()));
@@ -275,6 +277,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
     return new Definition(text, text, true);
   }
 
+  /// Returns the id of the account with this name, which must not be an administrator.
   private String user(String name) {
     Row<Account> account = accountLookup.account(name);
     if (account.value().role() == Role.ADMINISTRATOR) {

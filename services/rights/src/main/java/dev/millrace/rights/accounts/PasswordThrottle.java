@@ -57,6 +57,10 @@ public final class PasswordThrottle {
     }
   }
 
+  /// Charges one attempt to each counter, or throws if any of them has no attempt left. Each
+  /// attempt moves a counter's `fullAtNanos` one interval further into the future, and is allowed
+  /// if that time is at most `burst - 1` intervals away. For example, with a burst of 10 and an
+  /// interval of 30 s, ten quick attempts put it 300 s away, so the next must wait 30 s.
   private synchronized void take(List<Counter> counters) {
     long now = clock.nanoTime();
     long waitNanos = 0;

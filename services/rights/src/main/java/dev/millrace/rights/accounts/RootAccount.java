@@ -29,6 +29,7 @@ record RootAccount(
     Accounts.Parts parts, AccountLookup accountLookup, Users users, AccessKeys keys) {
   private static final String LABEL = "MILLRACE_ROOT_USER";
 
+  /// Makes a key the root key of an administrator account, which is created if necessary.
   /// Implements [Accounts#setRoot].
   User set(String id, String secret, boolean useSecretAsPassword) {
     parts.records().requireFormat(FeatureFormat.INDEXES);
@@ -50,9 +51,13 @@ record RootAccount(
     }
     var key = new ChosenKey(id, secret, new CreateKey(Optional.empty(), LABEL));
     List<RecordChange> changes = new ArrayList<>(keys.changesToSetKey(Caller.HOME, account, key));
+    // The list is empty if the account already has exactly this key, as it does after a restart.
     if (changes.isEmpty()) {
       return account;
     }
+    // Revoke the previous root key and its service accounts, except for a key with the new id,
+    // which is being overwritten. Also remove the password that was set from the previous key,
+    // whether that key belonged to this account or to another one.
     for (Row<StoredKey> earlier : rootKeys(parts.records())) {
       serviceAccounts(earlier.value())
           .filter(it -> !it.key().equals(id))

@@ -75,6 +75,8 @@ record SecondFactors(
     return account;
   }
 
+  /// Stores a second factor, unless the account's way of signing in has changed since `verified`
+  /// was authenticated.
   private Account change(Account verified, Caller caller, String action, SecondFactor factor) {
     return users.update(
         SignIn.auditCaller(verified.name(), caller.address()),

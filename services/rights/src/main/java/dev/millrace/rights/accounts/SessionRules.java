@@ -42,6 +42,8 @@ record SessionRules(Supplier<SignInSettings> settings) {
     return minutes == 0 ? Long.MAX_VALUE : nowMillis + Duration.ofMinutes(minutes).toMillis();
   }
 
+  /// Whether the settings require a second factor that the account doesn't have, so that it may not
+  /// have a session. OpenID accounts are exempt.
   boolean lacksSecondFactor(Account account) {
     return !account.usesOpenId()
         && !account.hasSecondFactor()

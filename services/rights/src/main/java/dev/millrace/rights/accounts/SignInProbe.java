@@ -45,6 +45,7 @@ final class SignInProbe {
     if (findings.isEmpty()) {
       addFinding(false, "company sign-in: not set up: set ldap.url or oidc.issuer");
     } else if (accounts.stream().noneMatch(Account::isLocalAdministrator)) {
+      // This finding is only a warning (the last argument), and doesn't fail the test.
       findings.add(
           new SignInFinding(
               true,

@@ -91,6 +91,8 @@ final class Users {
     List<RecordChange> changes = new ArrayList<>(otherChanges);
     changes.addAll(changesToCreate(caller, account));
     changes.addAll(claimAlias(account));
+    // The setup link, which creates the first administrator, must stop working once there is one.
+    // When that link creates the account, it passes its own deletion in `otherChanges`.
     if (otherChanges.isEmpty() && account.role() == Role.ADMINISTRATOR) {
       changes.add(SetupLink.invalidateLink());
     }

@@ -25,6 +25,8 @@ record AuditDetailsLookup(Catalog catalog) {
     if (ref.version().isEmpty()) {
       return false;
     }
+    // List the two newest entries. The first must be this marker, and the second a real version of
+    // the same key.
     var request = new ListRequest(ref.bucket(), ref.key().value(), "", true, Optional.empty(), 2);
     List<Listed> newest =
         Failures.emptyOn(

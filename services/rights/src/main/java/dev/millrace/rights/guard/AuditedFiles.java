@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /// Writes successful file changes and started downloads to the audit log. It checks no permissions.
+/// Changes run inside `trail.origin()`, which tells the bucket's change feed who made them.
 /// Thread-safe.
 final class AuditedFiles implements Files {
   private final Files files;
@@ -122,6 +123,7 @@ final class AuditedFiles implements Files {
 
   @Override
   public void destroy(ObjectRef ref) {
+    // Destroying the delete marker that hides a file brings the file back, which is a restore.
     boolean restores = detailsLookup.hidesFile(ref);
     trail.origin().run(() -> files.destroy(ref));
     trail.recordAction(restores ? "restore" : "destroy", ref);

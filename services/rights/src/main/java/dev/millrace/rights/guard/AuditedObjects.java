@@ -28,7 +28,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /// An `ObjectStore` decorator that records the S3 endpoint's changes and downloads in the audit
-/// log. Thread-safe.
+/// log. Changes run inside `trail.origin()`, which tells the bucket's change feed who made them.
+/// Thread-safe.
 record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup detailsLookup)
     implements ObjectStore {
   @Override
@@ -95,6 +96,7 @@ record AuditedObjects(ObjectStore objects, AuditTrail trail, AuditDetailsLookup 
 
   @Override
   public Deleted delete(ObjectRef ref, ObjectCondition condition, boolean bypassGovernance) {
+    // Removing the delete marker that hides a file brings the file back, which is a restore.
     boolean restores = detailsLookup.hidesFile(ref);
     Deleted deleted = trail.origin().call(() -> objects.delete(ref, condition, bypassGovernance));
     switch (deleted.what()) {

@@ -79,6 +79,8 @@ record DeltaInputs(
 
   /// Prepares an input for `--each` by excluding the logs in it. Fails if a selected file has rows
   /// that its table's log has removed.
+  ///
+  /// A `PrefixInput` stands for all keys with a prefix, narrowed by its optional filter `only`.
   private PrefixInput prepareForEachOption(PrefixInput input) {
     KeySelection selection =
         input
@@ -124,6 +126,8 @@ record DeltaInputs(
   /// log applies if the input selects a Parquet file of its table. For example, the input
   /// `sales/2024/*.parquet` needs `sales/_delta_log/`.
   private Stream<String> missingLogFolders(PrefixInput input) {
+    // The candidates are the nearest table at or above the input's prefix and, if the input has a
+    // wildcard that spans folders, the tables below that prefix.
     Stream<String> enclosingTables =
         DeltaNames.enclosingFolders(input.prefix()).stream()
             .filter(root -> keys(input.bucket(), root + DeltaNames.LOG).findAny().isPresent())
@@ -133,6 +137,7 @@ record DeltaInputs(
             .flatMap(_ -> keys(input.bucket(), input.prefix()))
             .filter(key -> key.contains("/" + DeltaNames.LOG))
             .map(key -> key.substring(0, key.lastIndexOf(DeltaNames.LOG)));
+    // Keep a table if the input misses a file of its log, but selects a Parquet file in its folder.
     return Stream.concat(enclosingTables, nestedTables)
         .distinct()
         .filter(root ->
@@ -168,6 +173,10 @@ record DeltaInputs(
         .map(listed -> listed.key().value());
   }
 
+  /// Returns an input that selects the commits and checkpoints in a log folder. Fails with
+  /// ACCESS_DENIED if the caller may not read them.
+  ///
+  /// @param before how many of the job's individually listed inputs come before the new one
   private PrefixInput requireLogInput(PrefixInput input, String log, int before) {
     if (!caller.may(Right.READ, input.bucket(), log)) {
       throw new MillraceException(

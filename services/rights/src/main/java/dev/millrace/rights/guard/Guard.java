@@ -64,6 +64,8 @@ public final class Guard implements PermissionCheck {
   private final Predicate<Caller> mayDestroy;
 
   /// @param backend the implementation, which performs no checks
+  /// @param mayDestroy whether a caller may permanently delete versions, which an administrator
+  ///   can disable
   public Guard(
       Millrace backend,
       Catalog catalog,
@@ -159,8 +161,8 @@ public final class Guard implements PermissionCheck {
   }
 
   /// Returns a jobs interface whose `submit` uses the same job ID whenever the caller repeats the
-  /// idempotency key. The balancer accepts an ID only once, even if the first request is still in
-  /// progress.
+  /// idempotency key. The balancer (job scheduler) accepts an ID only once, even if the first
+  /// request is still in progress.
   public Jobs idempotentJobs(Caller caller, String key) {
     JobId id =
         idsByKey.putIfAbsent(
@@ -182,6 +184,11 @@ public final class Guard implements PermissionCheck {
                 .submit(id, request.withSandbox(Optional.of(JobSandbox.STRICTEST))));
   }
 
+  /// Builds the layers that a caller's job calls pass through. `LimitedJobs` or `UserJobs` checks
+  /// permissions, `OwnedJobs` sets the owner and audits, and `DeltaInputs` adds the Delta Lake logs
+  /// that a query needs.
+  ///
+  /// @param submission hands the finished request to the backend
   private Jobs jobs(Caller caller, BiFunction<Jobs, JobRequest, JobProgress> submission) {
     Permission.SIGNED_IN.check(caller, "jobs");
     Jobs jobs =

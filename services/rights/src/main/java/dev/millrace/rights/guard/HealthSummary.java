@@ -15,6 +15,8 @@ final class HealthSummary {
     return admin.cluster().status().map(HealthSummary::of).orElseGet(() -> of(admin.ledger(false)));
   }
 
+  /// Summarizes a single machine that isn't in a cluster: one node, which is responding and is the
+  /// only failure domain.
   private static Health of(LedgerReport machine) {
     return new Health(machine.healthy(), false, 1, 1, 1, machine.redundancy().complete());
   }

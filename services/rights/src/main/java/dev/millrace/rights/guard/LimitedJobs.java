@@ -73,6 +73,8 @@ final class LimitedJobs implements Jobs {
     return submitted;
   }
 
+  /// Checks that the job belongs to the token's account, that its id carries this token's mark, and
+  /// that the token may still read all its inputs.
   private JobId requirePermitted(JobId id) {
     if (!permittedJobs.contains(id)) {
       var _ = accountJobs.progress(id);

@@ -123,6 +123,8 @@ final class OwnedJobs implements Jobs {
     if (sameOwner && !trustDiffers(id, earlier)) {
       return auditStart(jobs.again(id), "as job " + id);
     }
+    // Submit the same program and input versions. `APART` recomputes everything, and keeps later
+    // jobs from reusing the result. Another user's job with no recorded sandbox gets the strictest.
     Explanation explanation = jobs.explain(id, Integer.MAX_VALUE);
     JobSpec spec = explanation.computed().spec();
     return submit(

@@ -30,6 +30,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// File access that is restricted to an ordinary user's [UserPermissions]. Thread-safe.
+///
+/// Each method passes on the key that `permissions.require` returns, rather than the requested one.
+/// The two differ in the system buckets `.inputs` and `.programs`, where every user's keys are
+/// mapped into a private prefix.
 final class UserFiles implements Files {
   private final Files files;
   private final UserPermissions permissions;

@@ -39,6 +39,10 @@ import java.util.function.Supplier;
 /// The jobs interface for one ordinary user. Another user's job is reported as NO_SUCH_JOB, as if
 /// it didn't exist. Every call that starts tasks checks the user's current permissions on the
 /// program, the inputs and the output. Thread-safe.
+///
+/// Each `permitted` method checks one part of a request, and returns that part with the keys that
+/// `permissions.require` returned. These differ from the requested keys in the system buckets
+/// `.inputs` and `.programs`, where every user's keys are mapped into a private prefix.
 final class UserJobs implements Jobs {
   private final Jobs jobs;
   private final UserPermissions permissions;
@@ -76,7 +80,8 @@ final class UserJobs implements Jobs {
   }
 
   /// Requires read permission on the inputs' folders if the job uses `--companion`, because the
-  /// balancer looks for the companion files there.
+  /// balancer (job scheduler) looks there for the files that accompany each input, such as the
+  /// index `a.bam.bai` for `a.bam`.
   private void requireCompanions(JobRequest request) {
     if (request.program().settings().companions().isEmpty()) {
       return;
@@ -91,6 +96,8 @@ final class UserJobs implements Jobs {
     }
   }
 
+  /// Requires delete permission on the output folder, because `--prune` deletes the earlier outputs
+  /// whose inputs are gone.
   private void requirePruning(JobRequest request) {
     if (request.outputBucket().isPresent() && request.outputKey().isPresent()) {
       String key = request.outputKey().get().value();

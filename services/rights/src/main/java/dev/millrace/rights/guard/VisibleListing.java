@@ -62,6 +62,9 @@ final class VisibleListing {
     return kept;
   }
 
+  /// Adds the parts in key order until the page is full. A part appears either as one folder or as
+  /// its own keys. It is skipped if its folder has already been returned or, if it has no folder,
+  /// if it is unreadable or all its keys have been returned.
   private ListPage fill(List<Part> parts) {
     for (Part part : parts) {
       Optional<String> folder = folderOf(part);
@@ -84,7 +87,8 @@ final class VisibleListing {
   }
 
   /// Returns the folder (common prefix) that stands for the whole part in this listing, or empty if
-  /// the part's own keys are listed.
+  /// the part's own keys are listed. For example, a listing of `a/` with the delimiter `/` shows
+  /// the part `a/b/c/` as the folder `a/b/`.
   private Optional<String> folderOf(Part part) {
     String delimiter = request.delimiter();
     int at = delimiter.isEmpty() ? -1 : part.prefix().indexOf(delimiter, request.prefix().length());

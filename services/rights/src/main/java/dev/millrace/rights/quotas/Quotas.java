@@ -34,6 +34,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// The operations that show and set quotas. Thread-safe.
+///
+/// A `QuotaScope` is a bucket or an account. A bucket's quota limits its bytes and files. An
+/// account's quota limits its bytes, which include those of the buckets that it created, and its
+/// *slots*, the number of its tasks that may run at once.
 public final class Quotas {
   private static final Duration MAX_COUNTING_TIME = Duration.ofSeconds(3);
   private static final int MAX_SLOTS = 1_000_000;

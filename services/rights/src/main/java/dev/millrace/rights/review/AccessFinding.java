@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 
 /// One way in which someone can access files, as found by a review.
 ///
-/// @param concerns tests, given an account name, whether the entry admits that account or is a link
-///   that it created
+/// @param concerns tests whether the finding concerns the account with a given name. It does if it
+///   gives that account access, or is a share link that the account created
 /// @param end revokes the access; present if the entry has an id
 public record AccessFinding(AccessEntry entry, Predicate<String> concerns, Optional<Runnable> end) {
   private static final int ID_CHARS = 12;

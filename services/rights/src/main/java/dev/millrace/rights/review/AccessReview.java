@@ -50,6 +50,7 @@ final class AccessReview {
   private final Map<String, String> accountNamesById;
 
   /// @param millrace acts with the permissions of the reviewer, who is an administrator
+  /// @param place the `BUCKET[/PATH]` to review, or empty for all buckets
   AccessReview(Caller reviewer, Millrace millrace, S3Findings s3, Optional<String> place) {
     this.reviewer = reviewer;
     this.millrace = millrace;
@@ -106,6 +107,9 @@ final class AccessReview {
     return reviewTarget.map(it -> it.overlaps(bucket, path)).orElse(true);
   }
 
+  /// Finds the access that comes from roles, grants, attached policies and groups. The first
+  /// finding is always the built-in administrator, who has the node's data directory (its "home").
+  /// An empty `where` means all buckets.
   private Stream<AccessFinding> accountFindings() {
     List<AccessFinding> found = new ArrayList<>();
     found.add(
@@ -241,6 +245,8 @@ final class AccessReview {
                 "the snapshots at " + it.target()));
   }
 
+  /// Finds the access of programs that have a client key, and of *volunteers*: outside computers
+  /// that run pieces of jobs, and so receive files from the buckets that allow them.
   private Stream<AccessFinding> clientKeyAndVolunteerFindings() {
     ClusterAdmin cluster = millrace.admin().cluster();
     List<ClientKey> keys = cluster.status().isPresent() ? cluster.clientKeys() : List.of();

@@ -41,6 +41,8 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
     }
   }
 
+  /// Returns one finding per grantee of the bucket's ACL, followed by one per grantee of the
+  /// versions' ACLs.
   List<AccessFinding> all() {
     List<AccessFinding> found = new ArrayList<>();
     rights(scope.rules().access().acl(), true)
@@ -78,6 +80,8 @@ record AclFindings(BucketFindings.Scope scope, Catalog catalog, Files files) {
   /// Builds the finding for one grantee.
   ///
   /// @param path the key or prefix that the access applies to; empty for the bucket's own ACL
+  /// @param grantee an account, or one of S3's two groups (everyone, or every account), whose
+  ///   access counts as public
   /// @param revoke revokes the access
   private AccessFinding finding(
       Acl.Grantee grantee,

@@ -79,6 +79,10 @@ record Condition(
 
   /// Whether the condition holds for a request.
   ///
+  /// A request value passes if it matches any of the condition's `values` or, for a negated
+  /// operator, none of them. One passing value is enough, except that `ForAllValues:` and negated
+  /// operators need all to pass. `Null` tests only whether the request lacks the key.
+  ///
   /// @param requestValues the request's values for the key
   /// @param expandVariables expands the policy variables, such as `${aws:username}`, in a text
   boolean holds(List<String> requestValues, UnaryOperator<String> expandVariables) {
@@ -122,6 +126,9 @@ record Condition(
     return network.bits() >= (global6 ? 32 : 8);
   }
 
+  /// Compares one request value with one of the condition's values. The default case handles the
+  /// numeric and date operators by their names: `NumericLessThanEquals`, for example, accepts a
+  /// smaller value because it contains `Less`, and an equal one because it ends in `Equals`.
   private boolean test(String actual, String value) {
     return switch (operator) {
       case "StringEquals" -> actual.equals(value);

@@ -34,12 +34,16 @@ record DisabledCapabilityCheck(DisabledCapabilities disabledCapabilities) {
   ///
   /// @param hasBytes whether the action refers to a version that is not a delete marker
   void checkAction(Caller caller, S3Action action, BooleanSupplier hasBytes) {
+    // Lifecycle rules can destroy versions, but removing a delete marker destroys nothing. The
+    // capability is tested before `hasBytes`, so that `hasBytes` is called only if it matters.
     if (action == S3Action.PUT_LIFECYCLE_CONFIGURATION
         || (action == S3Action.DELETE_OBJECT_VERSION
             && disabledCapabilities.isDisabledFor(caller, Capability.DESTROY)
             && hasBytes.getAsBoolean())) {
       require(caller, Capability.DESTROY);
     }
+    // `need()` is the permission that the action normally requires. `OWNING` covers the owner's
+    // actions except reading the bucket's settings, and also sharing and setting a retention lock.
     boolean needsOwnerCapability =
         switch (action.need()) {
           case OWNER -> !action.policyName().startsWith("s3:Get");

@@ -46,7 +46,8 @@ import java.util.stream.Stream;
 public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Records records) {
   /// The state that imports have left in a bucket, keyed by the bucket's name.
   ///
-  /// @param sources the names of the buckets that were imported into it; at most two are recorded
+  /// @param sources the names of the buckets that were imported into it. At most two are recorded,
+  ///   which is enough to tell that there were several
   /// @param digests maps each setting to the hash of its value at the last time that Millrace and
   ///   the source had the same value
   record ImportState(long bucketId, List<String> sources, Map<String, String> digests) {}
@@ -125,6 +126,7 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
           refusal = Optional.of("several buckets were imported into this one");
         } else if (!localDigest.equals(
             digests.getOrDefault(setting.name(), digest(setting, UNSET)))) {
+          // It differs from what the last import left, or has been set without any import.
           refusal = Optional.of("the bucket has a setting of its own in Millrace");
         } else if (request.shared() && endangersOthers(setting, localDigest, sourceDigest)) {
           refusal = Optional.of("it would also apply to files that were not imported");

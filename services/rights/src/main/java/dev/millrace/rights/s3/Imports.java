@@ -32,7 +32,8 @@ public final class Imports {
         ImportOperations.MARK, (caller, marker) -> addDeleteMarker(objects.apply(caller), marker));
   }
 
-  /// Creates the target bucket unless it exists. It always sends a command, which a cluster rejects
+  /// Creates the target bucket unless it exists, and reports whether the bucket keeps old versions.
+  /// It sends the creation command even for an existing bucket, and a cluster rejects that command
   /// until all its nodes can store imported data.
   static TargetBucket prepare(ObjectStore objects, TargetBucket target) {
 

@@ -74,6 +74,7 @@ final class MinioPolicy {
     return translated;
   }
 
+  /// Rejects a policy with an unknown action, or an unsupported field, resource or condition.
   /// Implements [PolicyRules#validateAccountPolicy].
   static void check(String json) {
     String text = json.replace("${aws:userid}", Policy.USER_NAME);
@@ -146,6 +147,8 @@ final class MinioPolicy {
     }
     List<S3Action> actions =
         Stream.of(S3Action.values()).filter(it -> coversAction(source, allows, it)).toList();
+    // The bucket names that the resources cover. A Deny also takes any other pattern without a `/`,
+    // because it is safer to deny too much.
     List<String> buckets =
         resources.stream()
             .filter(it -> BUCKET_RESOURCE.matcher(it).matches() || (!allows && !it.contains("/")))
@@ -156,6 +159,7 @@ final class MinioPolicy {
         effectAndConditions,
         actions.stream().filter(it -> !it.need().onObject()),
         buckets.stream());
+    // A resource can match an object only if it has a `*`, or something after a `/`.
     addStatement(
         effectAndConditions,
         actions.stream().filter(MinioActions::isAuthorizedByObjectName),

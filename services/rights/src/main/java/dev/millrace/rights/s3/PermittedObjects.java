@@ -96,6 +96,8 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
         .configure(name, before -> authorizeChanges(name, before, change.apply(before)));
   }
 
+  /// Requires the matching action for each setting that changes. Turning versioning off or
+  /// suspending it (`replaces()`) lets writes destroy versions, so that needs its own check.
   private BucketSettings authorizeChanges(
       BucketName name, BucketSettings before, BucketSettings after) {
     if (before.versioning() != after.versioning()) {

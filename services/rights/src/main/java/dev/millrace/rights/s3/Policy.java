@@ -56,6 +56,7 @@ record Policy(List<Statement> statements) {
 
   /// The values of a field such as `Action`, or of its opposite `NotAction`.
   record Choice(List<String> values, boolean negated) {
+    /// Whether any value matches or, for a negated field such as `NotAction`, whether none does.
     boolean has(Predicate<String> matches) {
       return values.stream().anyMatch(matches) != negated;
     }
@@ -112,6 +113,10 @@ record Policy(List<Statement> statements) {
               .noneMatch(it -> it.key().equals("aws:username") && it.restrictsCallers());
     }
 
+    /// Whether the statement matches a request.
+    ///
+    /// @param resource `BUCKET` or `BUCKET/KEY`
+    /// @param context returns the request's values for a condition key
     boolean applies(
         Caller caller, S3Action action, String resource, Function<String, List<String>> context) {
       // For an anonymous caller, the user name variable becomes a NUL, which no key contains, so it
@@ -163,6 +168,7 @@ record Policy(List<Statement> statements) {
 
   /// Whether a pattern matches some text that starts with `prefix`. That is so if some leading part
   /// of the pattern matches `prefix` exactly. The part never needs to extend past the first `*`.
+  /// For example, `lab/scans/*.dcm` matches under `lab/`, because its leading part `lab/` does.
   private static boolean matchesUnder(String pattern, String prefix) {
     int star = pattern.indexOf('*');
     return IntStream.rangeClosed(

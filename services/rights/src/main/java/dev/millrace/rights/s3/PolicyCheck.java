@@ -84,6 +84,8 @@ final class PolicyCheck {
         : principals.values().stream().allMatch(Policy.NO_ONE::equals)) {
       return Optional.of("it names no account");
     }
+    // Test each listed action separately, or a `NotAction` as a whole. It must match a known
+    // action, and one of the resources must be of that action's kind: an object or a bucket.
     Policy.Choice actions = statement.actions();
     List<Policy.Choice> singleActions =
         actions.negated()
@@ -119,6 +121,7 @@ final class PolicyCheck {
       return resources.has(
           pattern -> (!onObjects || pattern.endsWith("*")) && Wildcards.match(pattern, probeName));
     }
+    // A pattern can match an object only if it has a `*`, or something after a `/`.
     return resources.has(
         pattern -> onObjects ? pattern.matches("(?s).*(\\*.*|/.+)") : !pattern.contains("/"));
   }
