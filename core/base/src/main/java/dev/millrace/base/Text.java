@@ -19,6 +19,13 @@ public final class Text {
     return HEX.formatHex(bytes);
   }
 
+  /// Returns the first `length` chars of `text`, which must have that many. If that would split a
+  /// surrogate pair, such as an emoji, the result is one char shorter.
+  public static String head(String text, int length) {
+    boolean splitsPair = length > 0 && Character.isHighSurrogate(text.charAt(length - 1));
+    return text.substring(0, splitsPair ? length - 1 : length);
+  }
+
   /// Makes `text` safe for one line of a terminal or log. Control characters, and bytes that
   /// weren't valid UTF-8 (see [RawText]), become `\xNN`. Text longer than 200 characters is
   /// truncated and ends with an ellipsis.
@@ -31,10 +38,10 @@ public final class Text {
     String text = RawText.forDisplay(raw);
     StringBuilder out = new StringBuilder(Math.min(text.length(), limit));
     for (int i = 0; i < text.length(); i++) {
-      if (out.length() >= limit) {
+      char c = text.charAt(i);
+      if (out.length() >= limit && !Character.isLowSurrogate(c)) {
         return out.append('…').toString();
       }
-      char c = text.charAt(i);
       if (Character.isISOControl(c)) {
         out.append("\\x").append(HEX.toHexDigits((byte) c));
       } else {

@@ -12,6 +12,13 @@ final class TextTest {
   }
 
   @Test
+  void aSurrogatePairIsNeverSplit() {
+    assertThat(Text.printable("a🌊b", 2)).isEqualTo("a🌊…");
+    assertThat(Text.head("a🌊b", 2)).isEqualTo("a");
+    assertThat(Text.head("a🌊b", 3)).isEqualTo("a🌊");
+  }
+
+  @Test
   void longTextIsCut() {
     assertThat(Text.printable("x".repeat(5000))).hasSizeLessThan(210).endsWith("…");
     assertThat(Text.printable("x".repeat(5000), 1000)).hasSize(1001).endsWith("…");

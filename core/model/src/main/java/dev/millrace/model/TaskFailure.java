@@ -2,6 +2,7 @@ package dev.millrace.model;
 
 import dev.millrace.base.ErrorInfo;
 import dev.millrace.base.ErrorMessage;
+import dev.millrace.base.Text;
 import java.util.List;
 import java.util.Optional;
 
@@ -56,7 +57,7 @@ public record TaskFailure(
     List<String> lines = log.stripTrailing().lines().toList();
     return lines.stream()
         .skip(Math.max(0, lines.size() - LAST_LINES))
-        .map(line -> line.length() > LINE_CHARS ? line.substring(0, LINE_CHARS) + "…" : line)
+        .map(line -> line.length() > LINE_CHARS ? Text.head(line, LINE_CHARS) + "…" : line)
         .toList();
   }
 

@@ -1,5 +1,6 @@
 package dev.millrace.home;
 
+import dev.millrace.base.Text;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -75,7 +76,7 @@ public record LockHolder(long pid, String command) {
     }
     String typed = ("millrace " + String.join(" ", words.subList(main + 1, words.size()))).strip();
     return Optional.of(
-        typed.length() <= SHOWN_CHARS ? typed : typed.substring(0, SHOWN_CHARS - 1) + "…");
+        typed.length() <= SHOWN_CHARS ? typed : Text.head(typed, SHOWN_CHARS - 1) + "…");
   }
 
   /// Returns a text such as `process 17 (millrace run count big.log)`.

@@ -2,6 +2,7 @@ package dev.millrace.client.remote;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
+import dev.millrace.base.Text;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
@@ -194,11 +195,7 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
 
   /// Truncates an overlong name. The node still reports that there is no such program.
   private static String shortened(String name) {
-    int maxChars = NAME_CHARS;
-    return name.length() <= maxChars
-        ? name
-        : name.substring(
-            0, Character.isHighSurrogate(name.charAt(maxChars - 1)) ? maxChars - 1 : maxChars);
+    return name.length() <= NAME_CHARS ? name : Text.head(name, NAME_CHARS);
   }
 
   private static Target jobs() {

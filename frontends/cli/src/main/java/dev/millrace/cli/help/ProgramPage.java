@@ -1,5 +1,6 @@
 package dev.millrace.cli.help;
 
+import dev.millrace.base.Text;
 import java.util.List;
 
 /// The description of a program for `run`.
@@ -30,6 +31,6 @@ public record ProgramPage(
   /// Returns the first clause of the description, shortened to one line.
   public String summary() {
     String line = description.split("[:;.](?: |$)", 2)[0];
-    return line.length() <= SUMMARY_CHARS ? line : line.substring(0, SUMMARY_CHARS - 1) + "…";
+    return line.length() <= SUMMARY_CHARS ? line : Text.head(line, SUMMARY_CHARS - 1) + "…";
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.balancer.schedule;
 
+import dev.millrace.base.Text;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Problem;
 import java.time.Duration;
@@ -42,7 +43,7 @@ final class ConsecutiveTaskLosses {
       lastRoundNanos = now;
     }
     lastError =
-        error.length() > MAX_ERROR_CHARS ? error.substring(0, MAX_ERROR_CHARS) + "…" : error;
+        error.length() > MAX_ERROR_CHARS ? Text.head(error, MAX_ERROR_CHARS) + "…" : error;
   }
 
   void reset() {
