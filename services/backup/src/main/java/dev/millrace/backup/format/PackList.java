@@ -78,13 +78,13 @@ public final class PackList implements AutoCloseable {
   int checkSize(Pack pack) {
     int slot = packs.find(pack.id());
     packs.set(slot, EXPECTED_SIZE_FIELD, pack.fileBytes());
-    boolean first = packs.get(slot, FIRST_COPY_FIELD) - 1 == pack.fileBytes();
-    boolean second = packs.get(slot, SECOND_COPY_FIELD) - 1 == pack.fileBytes();
-    Integrity outcome = first || second ? Integrity.CORRECTED : Integrity.LOST;
-    if (!first) {
+    boolean firstHasRightSize = packs.get(slot, FIRST_COPY_FIELD) - 1 == pack.fileBytes();
+    boolean secondHasRightSize = packs.get(slot, SECOND_COPY_FIELD) - 1 == pack.fileBytes();
+    Integrity outcome = firstHasRightSize || secondHasRightSize ? Integrity.CORRECTED : Integrity.LOST;
+    if (!firstHasRightSize) {
       repository.recordDamage(Pack.file(pack.id()), outcome);
     }
-    if (!second && isStoredTwice(pack.id())) {
+    if (!secondHasRightSize && isStoredTwice(pack.id())) {
       repository.recordDamage(Repository.secondCopyName(Pack.file(pack.id())), outcome);
     }
     return slot;
