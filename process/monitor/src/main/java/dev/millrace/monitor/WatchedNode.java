@@ -104,6 +104,8 @@ final class WatchedNode {
     }
   }
 
+  /// Returns this node's entry in the monitor's report to the leader. It has the process ID (0 if
+  /// there is no process) and the number of restarts, which doesn't include the first start.
   synchronized ProcessTable.Entry entry() {
     Optional<String> loop = policy.crashLoopMessage();
     if (restartEnabled && loop.isPresent()) {

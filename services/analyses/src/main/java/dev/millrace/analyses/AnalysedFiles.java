@@ -55,6 +55,7 @@ public record AnalysedFiles(Catalog catalog) {
   ///   precedence, because that record also tracks files that were renamed by copying them
   List<AnalysedFile> inputsOf(JobId id, List<Input> recorded) {
     var versions = new UncheckedVersionLookup(catalog);
+    // If the job reused the result of an earlier job, take the inputs of that earlier job.
     Optional<Job> job =
         versions.job(id).map(it -> it.reusedFrom().flatMap(versions::job).orElse(it));
     if (job.isEmpty()) {
@@ -68,6 +69,8 @@ public record AnalysedFiles(Catalog catalog) {
     List<AnalysedFile> files = new ArrayList<>();
     for (ObjectRef input : inputs) {
       ObjectRef current;
+      // `files.size()` is the index of this input. Take its name from the analysis record if that
+      // lists it. Otherwise follow the recorded moves, and guess if there are none.
       if (files.size() < recorded.size()) {
         Input recordedInput = recorded.get(files.size());
         current = new ObjectRef(recordedInput.bucket(), recordedInput.key(), input.version());
@@ -104,6 +107,8 @@ public record AnalysedFiles(Catalog catalog) {
   /// @param result the analysis's result folder
   boolean anyReplaced(List<AnalysedFile> files, KeyScope result) {
     var versions = new UncheckedVersionLookup(catalog);
+    // The first condition excludes results that belong to one version. The second looks for a file
+    // whose current version has both another id and other content than the analysed version.
     return files.stream()
             .limit(1)
             .flatMap(main -> main.version().version().stream())

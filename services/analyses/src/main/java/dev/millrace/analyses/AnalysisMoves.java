@@ -95,6 +95,7 @@ public final class AnalysisMoves implements MoveParticipant {
   /// another analysis.
   private Optional<String> leftBehindWarning(Move move, FileAnalysis analysis) {
     KeyScope result = analysis.result();
+    // No warning is needed if the main file doesn't move, or if there is no result to leave behind.
     if (move.newNameOf(analysis.mainFile()).filter(to -> !isSkipped(move, to)).isEmpty()
         || !hasFiles(result)) {
       return Optional.empty();
@@ -103,6 +104,7 @@ public final class AnalysisMoves implements MoveParticipant {
         "will remain at %s, where people can still read its rows."
             .formatted(Text.printable(result.toString()));
     Optional<KeyScope> target = move.newNameOf(result);
+    // Only a result that is stored beside its file is expected to move with it.
     if (target.isEmpty()) {
       return result.equals(resultBeside(analysis.mainFile()))
           ? Optional.of("An analysis can’t be moved with its file, and " + stays)
@@ -138,6 +140,7 @@ public final class AnalysisMoves implements MoveParticipant {
   /// Otherwise they would look like part of the moved analysis.
   private void deleteSurplus(Caller caller, KeyScope from, KeyScope to) {
     Optional<JobId> replaced = producer(to);
+    // Continue only if both folders have a report, and different jobs produced them.
     if (replaced.isEmpty() || producer(from).filter(it -> !it.equals(replaced.get())).isEmpty()) {
       return;
     }
@@ -175,6 +178,8 @@ public final class AnalysisMoves implements MoveParticipant {
     return new KeyScope(job.spec().outputBucket(), job.spec().outputKey() + "/");
   }
 
+  /// Runs before the first file moves. It cancels the affected running analyses. Unless the move
+  /// skips existing destinations, it also cleans up the result folders that will be overwritten.
   @Override
   public void begin(Move move) {
     running(move)

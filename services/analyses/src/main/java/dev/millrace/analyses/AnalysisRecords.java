@@ -108,6 +108,8 @@ public final class AnalysisRecords {
       String rule,
       Optional<FindingDetail> findings,
       boolean recomputed) {
+    // The message's link and details are empty strings until `Reviewer` fills them in, after the
+    // job has finished. The details are present only if the rule asks for them.
     return start(
         caller,
         request,
@@ -130,7 +132,8 @@ public final class AnalysisRecords {
   /// Normally, these are the findings in the existing report. But users haven't been told of that
   /// report if its review is pending or closed, or if its notification hasn't been sent yet. In
   /// those cases, this method returns the known findings that the review carried over from the
-  /// result before it, if any.
+  /// result before it, if any. For example, users were told of result 1, and result 2 is still
+  /// pending when result 3 is started. Result 3 is then compared with the findings of result 1.
   private Optional<Review.Earlier> previouslyReportedFindings(AnalysisOperations.Start request) {
     Review review =
         records
@@ -154,6 +157,9 @@ public final class AnalysisRecords {
                 review.seen()));
   }
 
+  /// Submits the job and stores the analysis record. If the result folder already has an analysis,
+  /// its record is replaced. Its job is also cancelled and its files are deleted, provided that the
+  /// caller may delete there.
   private Analysis start(
       Caller caller,
       AnalysisOperations.Start request,
@@ -312,6 +318,8 @@ public final class AnalysisRecords {
     };
   }
 
+  /// Returns the failure that the report describes, if any. An analysis can fail even though its
+  /// job has succeeded.
   private Optional<String> failure(StoredAnalysis analysis) {
     var report =
         ObjectRef.current(analysis.bucket(), new ObjectKey(analysis.path() + "/" + Report.FILE));
@@ -374,6 +382,7 @@ public final class AnalysisRecords {
     for (StoredSource file :
         StoredSource.listWithPrefix(engine.files(), analysis.bucket(), folder)) {
       ObjectRef ref = file.ref();
+      // Delete the file only if it is named like the output of an analysis, and a job wrote it.
       if (ref.key()
               .value()
               .substring(folder.length())

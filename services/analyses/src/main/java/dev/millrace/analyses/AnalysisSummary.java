@@ -20,8 +20,8 @@ import java.util.Optional;
 /// @param standing the review status that the result calls for
 /// @param priority orders summaries with the same status, highest first
 /// @param text a phrase that may contain a patient's name and measurements
-/// @param findings a digest of each finding for any patient, covering the vital sign and the
-///   severity but no measured value
+/// @param findings hash codes (digests) of the findings of all patients. They cover the patient,
+///   the vital sign and the severity, but no measured value
 record AnalysisSummary(
     Status standing,
     double priority,
@@ -39,12 +39,14 @@ record AnalysisSummary(
 
   static AnalysisSummary of(Report report) {
     if (report.failure().isPresent()) {
+      // `doubts` are the questions that the user must answer before the analysis can succeed.
       return report.doubts().isEmpty()
           ? failed(report.failure().get())
           : new AnalysisSummary(
               Status.QUESTION, 0, Optional.empty(), report.doubts().getFirst().question());
     }
     List<PersonSummary> summaries = Summaries.of(report).persons();
+    // Sort the worst first. The statuses are declared in order of urgency.
     List<AnalysisSummary> persons =
         summaries.stream()
             .map(AnalysisSummary::of)
@@ -63,6 +65,10 @@ record AnalysisSummary(
   /// Computes digests that allow the findings of two results to be compared. A severe finding gets
   /// two digests, one as severe and one as moderate. If a result is no worse than another, its
   /// digests are therefore a subset of the other's.
+  ///
+  /// Findings of the same kind are numbered, so that an additional one counts as new. For example,
+  /// if patient 0 has one severe and one moderate ECG finding, the hashed strings are
+  /// `0 MODERATE ECG 1`, `0 SEVERE ECG 1` and `0 MODERATE ECG 2`.
   private static List<Integer> digests(List<PersonSummary> persons) {
     List<Integer> digests = new ArrayList<>();
     Map<String, Integer> counts = new HashMap<>();

@@ -52,6 +52,7 @@ public final class CohortReader {
       throw MillraceException.invalid("results: more than 1,000: ask for them in several calls");
     }
     Map<String, RecordingSummary> byResult = new LinkedHashMap<>();
+    // For the audit log: in each bucket, the deepest folder that contains all results read from it.
     Map<String, String> folders = new LinkedHashMap<>();
     int vitalSignCount = 0;
     int processedCount = 0;

@@ -188,6 +188,8 @@ public final class FileAnalyses {
     List<StoredAnalysis> found = new ArrayList<>();
     for (Row<StoredAnalysis> row : index.find(List.of(FileIndex.term(content)))) {
       StoredAnalysis analysis = withAllInputs(row.value());
+      // The index has matched the main file's content. Each companion file must also have the
+      // analysed content, under the name that it gets if it was renamed along with the main file.
       Rename rename = Rename.between(analysis.input(0), file);
       if (analysis.contents().size() == analysis.inputs().size()
           && IntStream.range(1, analysis.inputs().size())
@@ -235,6 +237,8 @@ public final class FileAnalyses {
     for (Row<StoredAnalysis> row : index.find(terms)) {
       StoredAnalysis before = row.value();
       var report = new KeyScope(before.bucket(), before.resultFolder().path() + Report.FILE);
+      // Find the new result folder, or empty to keep the old one. Without a report, the folder is
+      // only renamed if its new name is unused. The root of a bucket can't be a result folder.
       Optional<KeyScope> result =
           Optional.ofNullable(byName.get(report))
               .map(key -> folderOf(key.to()))
@@ -281,6 +285,11 @@ public final class FileAnalyses {
     }
   }
 
+  /// Applies a rename to one record, as far as the stored files confirm it. An input gets its new
+  /// name if the analysed content is found under that name and no longer under the old one. The
+  /// result folder gets its new name if the report has moved in the same way.
+  ///
+  /// Returns the updated analysis, even if the update couldn't be stored or wasn't allowed.
   private StoredAnalysis followRename(
       Row<StoredAnalysis> row, Rename rename, Predicate<KeyScope> mayChange) {
     StoredAnalysis before = row.value();

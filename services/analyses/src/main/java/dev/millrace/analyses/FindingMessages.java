@@ -32,6 +32,8 @@ public record FindingMessages(
   @FunctionalInterface
   public interface Channel {
     /// Returns false when the message may not have arrived.
+    ///
+    /// @param key identifies the message, such as `finding/JOB_ID`
     boolean send(String key, String text, String link);
   }
 
@@ -51,9 +53,11 @@ public record FindingMessages(
           if (wanted.apply(message(row.value()).rule()).isPresent()) {
             due.add(row.value());
           } else {
+            // The rule no longer sends messages. Drop this one by marking it as sent everywhere.
             recordSent(row.value(), allChannelNames, allChannelNames);
           }
         });
+    // Sort by status, whose constants are declared in order of urgency, and then by priority.
     due.sort(
         Comparator.comparing(
             one -> one.review().orElseThrow(),

@@ -86,6 +86,8 @@ public record RecordingResults(
     return find(caller, file).filter(one -> analyses.hasResult(one, one.resultFolder()));
   }
 
+  /// Returns the analysis of each requested file that has one. In the response, the recording's own
+  /// bucket and key take the place of the result folder, which must not be revealed.
   private UseOperations.Analysed findAll(Caller caller, UseOperations.OfFiles request) {
     if (request.keys().size() > MAX_FILES) {
       throw new MillraceException(

@@ -12,8 +12,8 @@ import java.util.Optional;
 /// @param priority orders reviews with the same status, highest first
 /// @param seen who marked the analysis as seen for everyone, and when
 /// @param message the notification, present until the alert recipients have received it
-/// @param earlier the known findings, present while a result from an earlier release is being
-///   recomputed
+/// @param earlier the findings that users already know, so that they aren't reported twice. Present
+///   only while a result is being recomputed because the built-in analysis has changed
 record Review(
     Status standing,
     double priority,
@@ -43,13 +43,17 @@ record Review(
     }
   }
 
-  /// The status of a review. The constant names are used in index keys.
+  /// The status of a review. The constant names are used in index keys. Lists are sorted by this
+  /// order, so the statuses after `PENDING` go from the most urgent to the least.
   enum Status {
     /// The report has not been read yet.
     PENDING,
+    /// The analysis has found something that a person should look at.
     NEEDS_LOOK,
+    /// The analysis has stopped with a question for the user.
     QUESTION,
     FAILED,
+    /// The analysis has finished, but couldn't judge the recording.
     NOT_JUDGED,
     /// Nothing stands out, or the analysis is old or has been superseded. This status is final.
     CLOSED

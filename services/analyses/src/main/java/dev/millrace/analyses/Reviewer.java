@@ -165,6 +165,8 @@ public final class Reviewer {
           new Review(
               status, priority, before.seen().or(matchingEarlier.get()::seen), Optional.empty()));
     }
+    // A "seen" mark is dropped when one outcome changes to another. A closed review needs no
+    // message. The earlier findings are kept only until there is a result to compare them with.
     var after =
         new Review(
             status,

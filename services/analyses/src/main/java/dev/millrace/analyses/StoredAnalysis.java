@@ -64,7 +64,7 @@ record StoredAnalysis(
   }
 
   /// Returns an identifier that is the same for all analyses of the same files with the same
-  /// content.
+  /// content. If the content is unknown, the job id is used instead, so no other analysis matches.
   String recordingId() {
     return Sha256.of((input(0) + "\0" + (contents.isEmpty() ? job : contents)).getBytes(UTF_8))
         .toString();

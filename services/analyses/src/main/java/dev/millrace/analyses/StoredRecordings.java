@@ -36,6 +36,8 @@ final class StoredRecordings {
               files, ObjectRef.current(request.bucket(), new ObjectKey(request.path())));
       recordings.add(file, file.name());
     }
+    // The response lists each distinct template once, and recordings refer to it by its index. This
+    // map gives that index for each template's JSON.
     Map<String, Integer> templates = new LinkedHashMap<>();
     List<FoundRecording> found = new ArrayList<>();
     for (Recordings.Found one : recordings.list()) {

@@ -53,7 +53,10 @@ public final class TemplateRecords {
         AnalysisOperations.REMOVE_TEMPLATE, (caller, request) -> remove(caller, request.name()));
   }
 
-  /// Fails if the cluster may still contain a node that is too old to read this template.
+  /// Fails if the cluster may still contain a node that is too old to read this template. The
+  /// option `algorithm.setting` (the care setting, such as a ward) needs release 0.5, and
+  /// `algorithm.news2` (whether the NEWS2 early warning score applies) needs release 0.7. Each can
+  /// be set for the whole template, or for individual files.
   public static void requireFormat(Records records, Template template) {
     if (template.algorithm().flatMap(Template.Algorithm::setting).isPresent()
         || template.files().orElse(List.of()).stream()
@@ -86,6 +89,7 @@ public final class TemplateRecords {
 
   private NamedTemplate add(Caller caller, String json) {
     Template template = TemplateJson.parse(json);
+    // This only validates the template's script, if it has one.
     var _ = TemplateScript.of(template).map(TemplateScript::settings);
     String name = template.name();
     refuseBuiltIn(name);

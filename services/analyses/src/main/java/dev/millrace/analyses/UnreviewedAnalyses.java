@@ -122,11 +122,14 @@ public record UnreviewedAnalyses(
     }
     List<Row<StoredAnalysis>> first = found.stream().limit(MAX_LISTED).toList();
     List<Item> items = mapConcurrently(first, row -> item(caller, row));
+    // Write one audit entry per bucket, for the deepest folder that contains all its listed items.
     items.stream()
         .flatMap(item -> item.folder().stream())
         .collect(Collectors.toMap(KeyScope::bucket, KeyScope::toString, CohortReader::sharedFolder))
         .values()
         .forEach(folder -> audit.record(caller, "list-figures", folder));
+    // Building an item rereads its report, and drops the item if it needs no attention after all.
+    // The total count leaves out those dropped items.
     return new Items(
         items,
         found.size() - first.size() + items.size(),
@@ -147,6 +150,8 @@ public record UnreviewedAnalyses(
         .toList();
   }
 
+  /// Returns the `BUCKET/PREFIX` of each folder that the caller may read. For an administrator,
+  /// that is the empty prefix, which matches everything.
   private static Stream<String> readableFolders(Caller caller) {
     return caller.administrator()
         ? Stream.of("")
@@ -267,6 +272,8 @@ public record UnreviewedAnalyses(
     // analysis. Only the report shows whether the analysis failed.
     Status status = reviewer.review(row).map(AnalysisSummary::standing).orElse(Status.PENDING);
     boolean resultIsReadable = mayReadResult(caller, analysis);
+    // A caller who may not read the result folder gets the recording's name instead, and a flag
+    // that says so. The item id is included only while the finding is on this caller's list.
     return new Finding(
         resultIsReadable ? analysis.bucket() : analysis.input(0).bucket(),
         resultIsReadable ? analysis.path() : analysis.inputs().getFirst().key(),

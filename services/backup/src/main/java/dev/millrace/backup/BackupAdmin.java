@@ -210,6 +210,8 @@ public final class BackupAdmin {
     var key = new BackupKey(DataKey.random(new SecureRandom()));
     List<StoredDisk> all = disks.disksOf(address);
     List<RecordChange> replacement = new ArrayList<>();
+    // Mark every disk as still readable with a replaced key. A target that no task has used since
+    // release 0.3.0 has no disk records, so create one for its only disk.
     (all.isEmpty() ? List.of(disks.get(address, TargetMarker.FIRST_DISK)) : all)
         .forEach(disk -> replacement.add(DiskRecords.put(disk.withEarlierKey(true))));
     replacement.add(
@@ -254,6 +256,8 @@ public final class BackupAdmin {
   }
 
   private BackupTask startFileRestore(Caller caller, StartBackupTask request) {
+    // The request must equal one that is built from only its target and files. This rejects any
+    // other action or option.
     GetFiles files =
         request
             .files()
@@ -338,9 +342,12 @@ public final class BackupAdmin {
                 false));
   }
 
-  /// Ends the pause that follows a restore, or only reports what would expire if the request is a
-  /// dry run. While `nextVolume` is present, file contents still have to be copied from the backup,
-  /// so the request is refused.
+  /// Ends the pause that follows a restore, during which nothing expires. A dry run only reports
+  /// what would expire. The restore also disabled accounts and other access that might have been
+  /// revoked since the backup (`suspensions`), and the request says whether to enable them again.
+  ///
+  /// While `nextVolume` is present, file contents still have to be copied from the backup, so the
+  /// request is refused.
   private BackupReport resume(Caller caller, ResumeStore request) {
     BackupRecords.Restored restored =
         records

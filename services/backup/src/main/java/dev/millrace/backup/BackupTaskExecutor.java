@@ -74,9 +74,10 @@ final class BackupTaskExecutor {
   private final Path scratch;
   private final TaskProgress progress;
 
-  /// True if no 0.3.0 master remains, which the data format `MOVES` guarantees. When such a master
-  /// prunes, it ignores the second copies that a target keeps of some files, and the catalog's list
-  /// of expected snapshots. Both features are therefore off until this is true.
+  /// True if no master of release 0.3.0 remains, which the data format `MOVES` guarantees. When a
+  /// 0.3.0 master prunes, it ignores two features: the second copies that a target keeps of some
+  /// files, and the catalog's list of expected snapshots. Both are therefore off until this is
+  /// true.
   private final boolean upgraded;
 
   BackupTaskExecutor(
@@ -139,6 +140,7 @@ final class BackupTaskExecutor {
       return retrying(reader);
     } finally {
       if (repository.hasSeenDamage()) {
+        // The catalog's list of snapshots applies only if this store owns the target.
         KnownSnapshots knownSnapshots =
             repository
                 .marker()
@@ -178,9 +180,10 @@ final class BackupTaskExecutor {
   /// Writes a snapshot, checks and repairs the target, and records whether the snapshot is
   /// complete. It then renews the target's object locks.
   ///
-  /// It also stores a fingerprint of the list of erased files in the disk's record, to show which
-  /// erasures the disk is up to date with. If some erasures are delayed, it stores the fingerprint
-  /// of the empty list instead.
+  /// It also stores a fingerprint of the list of erased (permanently removed) files in the disk's
+  /// record, which shows that those files can't be restored from this disk. An object lock on the
+  /// target can delay erasures. In that case the fingerprint of the empty list is stored instead,
+  /// so that the disk doesn't count as up to date.
   private BackupReport createSnapshot() {
     TargetMarker marker = requireOwnedMarker();
     KnownSnapshots knownSnapshots = knownSnapshots(marker);
@@ -325,6 +328,8 @@ final class BackupTaskExecutor {
         (all, damaged) -> {
           Set<String> kept =
               new HashSet<>(records.retention().idsToKeep(all, damaged, clock.earliestMillis()));
+          // After a clock jump, the true time lies between `earliestMillis` and `latestMillis`. A
+          // snapshot is recent if it is dated within a day of that range.
           all.stream()
               .filter(it -> it.createdMillis() > clock.earliestMillis() - RECENT.toMillis())
               .filter(it -> it.createdMillis() < clock.latestMillis() + RECENT.toMillis())
@@ -340,6 +345,8 @@ final class BackupTaskExecutor {
             targetIsFull || (oldestMillis > cleanMillis && !ErasedList.read(catalog).isEmpty()));
   }
 
+  /// Prunes at a user's request. Unlike a scheduled prune, this doesn't spare recent snapshots, and
+  /// always removes all unused data.
   private BackupReport prune(StartBackupTask request) {
     SnapshotRetention rule =
         request.keep().map(SnapshotRetention::parse).orElseGet(records::retention);
@@ -391,6 +398,7 @@ final class BackupTaskExecutor {
     TargetDisk disk = disk(marker);
     List<String> ids = List.of(which);
     if (which.equals(StartBackupTask.MISSING)) {
+      // Listing the disk updates the record of which snapshots are missing.
       var _ = disk.list(repository);
       ids = disk.stored().snapshots().missing();
       disk.recordDeleted(ids);

@@ -32,6 +32,8 @@ record BlockDevices(Path root) {
       Set.of("nfs", "nfs4", "cifs", "smb3", "ceph", "lustre", "fuse.sshfs", "fuse.glusterfs");
 
   /// A line of the mount table. See proc_pid_mountinfo(5).
+  ///
+  /// @param number the device number, as `MAJOR:MINOR`
   private record Mount(String number, String point, String type, String source) {
     static Mount parse(String line) {
       List<String> fields = Stream.of(line.split(" ", -1)).map(Mount::unescape).toList();
@@ -59,6 +61,8 @@ record BlockDevices(Path root) {
     var ofTarget = new Trace(List.of(Path.of(target)));
     var ofStore = new Trace(store);
     boolean shared = !Collections.disjoint(ofTarget.layers, ofStore.layers);
+    // A common layer proves that they share a disk. Finding none is only conclusive if the target
+    // is on a network file system, or if both sides were traced all the way down.
     return shared || ofTarget.remote || (ofTarget.complete && ofStore.complete)
         ? Optional.of(shared)
         : Optional.empty();
@@ -111,6 +115,8 @@ record BlockDevices(Path root) {
       }
     }
 
+    /// Adds a device and everything that it is built on: the devices in its `slaves` folder, the
+    /// whole disk if it is a partition, and the backing file if it is a loop device.
     private void addDevice(Path link, int depth) throws IOException {
       if (depth > MAX_LAYERS) {
         throw new IOException("too many layers below " + link);

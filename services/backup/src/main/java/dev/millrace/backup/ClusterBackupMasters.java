@@ -99,6 +99,9 @@ public final class ClusterBackupMasters implements BackupMaster {
     return callFirstReachable(START, _ -> assignment, BackupTask.class);
   }
 
+  /// Calls the masters until one succeeds: this node first, then the masters that are responding
+  /// (`OPEN`), and then the rest. It moves on if a master is unavailable, or can't reach the target
+  /// (`NO_SUCH_FILE`). If all fail, a `NO_SUCH_FILE` error is reported in preference to others.
   private <A> A callFirstReachable(
       Procedure<Bytes, Bytes> procedure, Function<NodeId, Record> request, Class<A> response) {
     List<MillraceException> failures = new ArrayList<>();

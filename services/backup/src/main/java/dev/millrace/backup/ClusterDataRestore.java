@@ -26,6 +26,8 @@ final class ClusterDataRestore {
   private final Repository repository;
   private final TaskProgress progress;
   private final BackupRecords.Restored restored;
+
+  /// The number of chunks that couldn't be restored in this run before the current volume.
   private long missingBefore;
 
   ClusterDataRestore(SnapshotWriter.Source store, Repository repository, TaskProgress progress) {
@@ -83,6 +85,9 @@ final class ClusterDataRestore {
     saveProgress(Optional.of(volume + 1), Optional.empty());
   }
 
+  /// @param nextVolume the volume at which the next run starts, or empty if all are done
+  /// @param unreadVolume the volume on which this run has failed, and which the next run therefore
+  ///   accepts even if it is incomplete
   private void saveProgress(Optional<Long> nextVolume, Optional<Long> unreadVolume) {
     progress.requireSoleWriter();
     new Records(store.catalog())

@@ -118,6 +118,8 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
     return DiskThreads.call(() -> list(open(sealed), records.target(target.target()).owner()));
   }
 
+  /// Lists a target's snapshots. If this store owns the target, the listing is also compared with
+  /// the catalog's record of the disk, which reveals snapshots that have disappeared.
   private SnapshotList list(Repository repository, String owner) {
     var disks = new DiskRecords(parts.store().catalog(), parts.store().clock());
     return repository
@@ -185,6 +187,8 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
     String node = parts.node().toString();
     boolean idle = current == null || current.hasEnded();
     var claim = new BackupRecords.RunningTask(assignment.task(), node, Ids.random().toString());
+    // An existing claim may be replaced in two cases: if the scheduler has asked to take over that
+    // stalled attempt, or if it is this node's own claim and this node isn't running a task.
     tasks.claim(
         claim,
         other ->
@@ -198,6 +202,8 @@ public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
     return claim.task();
   }
 
+  /// Returns the target from which `millrace backup fill` copies the file contents of a restored
+  /// cluster. Fails if nothing is left to copy, or if this master isn't the leader.
   private SealedTarget sourceOfFill() {
     BackupRecords.Restored restored =
         records

@@ -20,6 +20,9 @@ import java.util.stream.Stream;
 /// Reads and updates the catalog's record of one backup disk or bucket, which lists the snapshots
 /// that should be on it (see `SnapshotIds`). A backup target may rotate several disks, each with
 /// its own record.
+///
+/// A snapshot is *expected* if it should exist, and *unsettled* while it is being written or
+/// deleted. It is *held* if another store may have written it.
 final class TargetDisk implements KnownSnapshots {
 
   private final DiskRecords disks;
@@ -104,6 +107,8 @@ final class TargetDisk implements KnownSnapshots {
   }
 
   /// Returns the time of the newest complete snapshot that wasn't written by another store.
+  ///
+  /// @param unrecognized the ids of the held snapshots
   static Optional<Long> lastCompleteSnapshotMillis(
       List<SnapshotSummary> oldestFirst, List<String> unrecognized) {
     return oldestFirst.reversed().stream()

@@ -161,6 +161,8 @@ final class TargetSetup {
         repository.exists()
             ? Optional.of(repository.beginKeyChange(repository.open().requireOwner(known.owner())))
             : Optional.empty();
+    // A target that no task has used since release 0.3.0 has no disk records. Create the record of
+    // its existing disk before adding a second one.
     if (disks.disksOf(known.address()).isEmpty()) {
       disks.update(known.address(), TargetMarker.FIRST_DISK, UnaryOperator.identity());
     }
@@ -185,9 +187,12 @@ final class TargetSetup {
                 .withEarlierKey(!earlierKeys.isEmpty()));
   }
 
-  /// Handles a new disk whose marker says that it is an already registered disk. If it has every
+  /// Handles a new disk whose marker has the name of an already registered disk. If it has every
   /// snapshot expected on the registered disk, it is taken to be that disk itself, and is rejected.
-  /// Otherwise, it is a copy, and its snapshots are removed from the registered disk's record.
+  ///
+  /// Otherwise, it is a copy. Two disks have then been used under one name, so the registered
+  /// disk's record may list snapshots that only the copy has. The copy's snapshots are therefore
+  /// removed from that record, and the record's lists of missing and damaged snapshots are cleared.
   private void detachCopiedDisk(Repository copy, TargetMarker marker) {
     String address = copy.target().address();
     List<String> ids = copy.snapshots().ids();
@@ -255,6 +260,7 @@ final class TargetSetup {
             .filter(it -> it.name().equals(name))
             .findAny()
             .orElseGet(() -> StoredDisk.initial(address, name, store.clock().currentMillis(), 0));
+    // Replace this disk's record in `others` with an updated one. The list then has all the disks.
     others.remove(disk);
     List<String> held =
         new UnrecognizedSnapshots(store, suppliedSecrets).find(repository, existingMarker);

@@ -32,8 +32,8 @@ final class TaskAttempt implements TaskProgress {
   private static final Logger LOG = LoggerFactory.getLogger(TaskAttempt.class);
   private static final Duration STOP_WITHIN = Duration.ofSeconds(10);
 
-  /// After this many renewals without progress (15 minutes), the backup target counts as hung. The
-  /// task then fails, which lets garbage collection resume.
+  /// The record is renewed once a second. After this many renewals without progress (15 minutes),
+  /// the backup target counts as hung. The task then fails, which lets garbage collection resume.
   private static final int STALLED_RENEWALS = 900;
 
   private final BackupRecords.RunningTask claim;

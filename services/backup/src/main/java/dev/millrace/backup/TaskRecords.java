@@ -72,14 +72,16 @@ final class TaskRecords {
   /// Returns the updated record for a target in which a full verification has just found no
   /// problems.
   ///
-  /// A recorded failure is cleared if it came from reading the backup, as in an earlier
-  /// verification or prune, unless the latest backup run failed too. A failed run is cleared only
-  /// by a successful run. Its message is replaced, though, because the advice in it is out of date.
+  /// - If the recorded failure came from reading the backup, as in an earlier verification or
+  ///   prune, and the latest backup run didn't fail, the failure is cleared.
+  /// - Otherwise the target stays failed, because only a successful backup run can clear a failed
+  ///   one. The message is replaced, though, because the advice in it is out of date.
   BackupRecords.StoredTarget afterCleanVerification(BackupRecords.StoredTarget target) {
     if (target.failure().isEmpty()) {
       return target;
     }
     boolean failedInNonBackupTask = target.failedWhileReading();
+    // Finished tasks are listed oldest first, so this ends up as the outcome of the latest run.
     boolean runFailed = false;
     for (Row<BackupTask> row : records.all(BackupRecords.ENDED, "")) {
       BackupTask task = row.value();

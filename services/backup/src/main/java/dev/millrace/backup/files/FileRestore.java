@@ -153,6 +153,7 @@ public final class FileRestore {
       files.withErased(
           erasedAtStart, erased -> selection.scopes().forEach(scope -> scan(saved, scope, erased)));
     } finally {
+      // Taking all permits waits for the commits that are still in progress.
       commits.acquireUninterruptibly(MAX_COMMITS);
       if (!request.dryRun()) {
         jobs.run(tally::note);
@@ -208,6 +209,9 @@ public final class FileRestore {
     }
   }
 
+  /// Restores one key, unless it was already deleted in the snapshot or has been erased since.
+  ///
+  /// @param history the key's versions and delete markers in the snapshot, newest first
   private void visit(List<ObjectVersion> history, Predicate<StoredVersion> erased) {
     checkProgress();
     if (!(history.getFirst() instanceof StoredVersion current)) {
@@ -265,6 +269,9 @@ public final class FileRestore {
             : moves
                 .flatMap(it -> it.currentNameIfMoved(saved))
                 .filter(it -> !it.equals(destination));
+    // When files are restored to their original place, the user may choose to skip those that have
+    // been moved since. Otherwise, if a different file is in the way, the user's choice decides
+    // whether to replace it, keep it, or keep it and restore the saved file next to it (`RENAME`).
     if (movedTo.isPresent() && choices.skipMoved() && selection.from().equals(selection.to())) {
       note(Consequence.MOVED_SKIPPED, destination, movedTo);
     } else if (same || present.isEmpty() || choices.differing() == OnDifference.REPLACE) {
@@ -318,6 +325,7 @@ public final class FileRestore {
         earlier.isEmpty() && !overwritesPermanently()
             ? List.of()
             : liveVersions.history(destination.bucket(), key);
+    // These are the versions to write, oldest first. The saved current version is appended below.
     List<StoredVersion> missing =
         new ArrayList<>(
             earlier.stream()
@@ -352,6 +360,8 @@ public final class FileRestore {
               + ": it needs a customer-provided key (SSE-C): restore the store into an empty home to read it");
       return;
     }
+    // `OVERWRITTEN` loses the existing file, whereas `REPLACED` keeps it as an earlier version.
+    // `ADDED_BESIDE` means that the file is restored under a name such as `a (from backup).txt`.
     Consequence consequence =
         destroys
             ? Consequence.OVERWRITTEN
@@ -454,6 +464,8 @@ public final class FileRestore {
               .formatted(destination.bucket()));
     }
     List<StoredVersion> written = new ArrayList<>();
+    // `read` copies a version's data, and returns the action that commits it. Each commit requires
+    // the destination to have the previous version's ETag, so a concurrent change makes it fail.
     Function<StoredVersion, Runnable> read =
         version ->
             writer.write(

@@ -48,6 +48,8 @@ public record FileSelection(KeyScope from, List<KeyScope> scopes, KeyScope to) {
             .distinct()
             .map(name -> new KeyScope(from.bucket(), from.path() + name))
             .toList();
+    // Without names, all of `from` is selected. Otherwise, drop each name that another one covers:
+    // if both `a/` and `a/b` are requested, only `a/` is kept. Every name covers itself, hence 1.
     return new FileSelection(
         from,
         requested.isEmpty()

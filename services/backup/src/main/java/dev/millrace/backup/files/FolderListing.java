@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Lists one page of a folder in a snapshot. It skips over large subfolders without reading them.
+/// Lists one page of a folder in a backup snapshot. The snapshot stores a flat list of rows, one
+/// for each file version, sorted by key. A subfolder is listed when the scan reaches its first
+/// file, and its other rows are skipped. If there are many, the scan restarts after the subfolder.
 public final class FolderListing {
   private static final int PAGE_ENTRIES = 200;
 
@@ -33,6 +35,7 @@ public final class FolderListing {
   /// The last name that was listed, possibly on an earlier page.
   private String previous;
 
+  /// The number of rows that the current scan has skipped because they belong to `previous`.
   private int skippedRows;
 
   private FolderListing(SnapshotFiles files, Predicate<StoredVersion> erased, String after) {
@@ -67,6 +70,7 @@ public final class FolderListing {
         listing.failures.stream().distinct().toList());
   }
 
+  /// Whether there is one entry more than fits on the page, which shows that another page follows.
   private boolean isFull() {
     return entries.size() > PAGE_ENTRIES;
   }
@@ -107,6 +111,9 @@ public final class FolderListing {
     return previous.endsWith("/") && skippedRows > MAX_SKIPPED_ROWS;
   }
 
+  /// Lists one key, or the subfolder that contains it, and returns whether to continue the scan.
+  ///
+  /// @param history the key's versions, newest first
   private boolean visit(List<ObjectVersion> history, String prefix) {
     String below = history.getFirst().key().value().substring(prefix.length());
     String name = below.contains("/") ? below.substring(0, below.indexOf('/') + 1) : below;

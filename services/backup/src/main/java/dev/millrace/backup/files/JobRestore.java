@@ -52,8 +52,11 @@ final class JobRestore {
     while (!pendingJobs.isEmpty()) {
       Set<JobId> missing = new HashSet<>(pendingJobs);
       pendingJobs.clear();
+      // Keep only the jobs that no earlier round has handled, and that the catalog doesn't have.
       missing.removeIf(id -> !seen.add(id) || existsAndQueueDependencies(id));
       if (!missing.isEmpty() && new Records(catalog).isFormatEnabled(FeatureFormat.RELEASE_05)) {
+        // In a snapshot, the records of a job's inputs come before the job's own record. The job is
+        // therefore still in `missing` when they are reached.
         files
             .generalRows()
             .forEach(row -> {

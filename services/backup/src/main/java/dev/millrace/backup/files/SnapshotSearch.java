@@ -30,7 +30,10 @@ final class SnapshotSearch {
   private final OfSnapshotFolder request;
   private final NameQuery query;
   private final Optional<KeyScope> scope;
+
+  /// The searched folder as `BUCKET/PATH/`, or an empty string if all buckets are searched.
   private final String base;
+
   private final List<SnapshotEntry> entries = new ArrayList<>();
   private final Set<String> failures = new LinkedHashSet<>();
 
@@ -50,6 +53,8 @@ final class SnapshotSearch {
   }
 
   SnapshotFolder page() {
+    // Split the position at which the previous page ended into a bucket and a key. That bucket is
+    // scanned from that key on, and later buckets from their beginning.
     String[] from = (base + previous).split("/", 2);
     for (Bucket bucket : buckets()) {
       int order = bucket.name().value().compareTo(from[0]);
@@ -88,6 +93,8 @@ final class SnapshotSearch {
   private boolean visit(List<ObjectVersion> history) {
     if (history.getFirst() instanceof StoredVersion version && !erased.test(version)) {
       String path = (version.bucket() + "/" + version.key()).substring(base.length());
+      // A path can match with its own name, and with each parent folder that the previous path
+      // wasn't in. A path equal to `previous` was already handled by the previous page.
       for (String name :
           path.equals(previous) ? List.<String>of() : query.matchesAlong(path, previous)) {
         Optional<StoredVersion> file = name.endsWith("/") ? Optional.empty() : Optional.of(version);

@@ -47,6 +47,8 @@ record VersionWriter(
       Optional<String> expectedEtag,
       IntConsumer progress) {
     Stored old = saved.stored();
+    // The last four arguments mean: this is the first and only piece, small content may be stored
+    // in the catalog, compute the MD5, and accept fewer copies than the storage policy requires.
     var writeSpec =
         new VersionWriteSpec(
             destination.bucket(),
@@ -82,6 +84,7 @@ record VersionWriter(
                 .with(writer.finish(true).content()),
             expectedEtag);
       } finally {
+        // This does nothing if `finish` has succeeded.
         writer.abort();
       }
     };
@@ -92,6 +95,7 @@ record VersionWriter(
       VersionWriteSpec writeSpec,
       Stored stored,
       Optional<String> expectedEtag) {
+    // As in S3, this is `If-Match: ETAG`, or `If-None-Match: *` if there must be no version.
     var condition =
         new ObjectCondition(
             expectedEtag,
@@ -99,6 +103,8 @@ record VersionWriter(
             Optional.empty(),
             Optional.empty());
     try {
+      // Commit the version together with the record that it is a copy of `saved`. The final `true`
+      // marks the write as a restore, which quotas don't block.
       store
           .catalog()
           .execute(

@@ -58,6 +58,7 @@ public final class BackupKey {
     var key =
         new BackupKey(
             DataKey.of(HexFormat.of().parseHex("%064x".formatted(number.shiftRight(CHECK_BITS)))));
+    // Formatting the key again recomputes the checksum, so any difference reveals a typo.
     if (!key.text().replace("-", "").equals(digits)) {
       throw new MillraceException(
           ErrorCode.KEY_WRONG, "recovery key: it has a typo: compare it with your copy");

@@ -44,7 +44,7 @@ public final class BlobIndex implements AutoCloseable {
   private final PackList packs;
   private final IdTable places;
 
-  // Indexed by the slot of a blob's first place.
+  // The marks set by `markNeeded`. Both are indexed by the slot of a blob's first place.
   private final BitSet needed = new BitSet();
   private final BitSet catalogBlobs = new BitSet();
 
@@ -269,8 +269,9 @@ public final class BlobIndex implements AutoCloseable {
     return best == IdTable.ABSENT || best == packSlot;
   }
 
-  /// Ranks the packs that could keep a blob. A lower rank is better, and a pack that has a second
-  /// copy comes first. The order must not change while packs are being deleted.
+  /// Ranks the packs that could keep a blob. A lower rank is better. Adding 2^32 puts the packs
+  /// without a second copy after all those that have one, and the slot number breaks ties. The
+  /// order must not change while packs are being deleted.
   private long rank(int packSlot) {
     return packSlot + (packs.isStoredTwice(packs.id(packSlot)) ? 0 : 1L << Integer.SIZE);
   }

@@ -23,6 +23,7 @@ public record DamageNote(List<String> files, Map<String, Long> snapshots) {
     Optional<DamageNote> note =
         repository.read(FILE).map(json -> RecordJson.read(json, DamageNote.class));
     boolean unreadable = repository.integrity(FILE) == Integrity.UNREADABLE;
+    // Reading a missing file records it as damaged, but a healthy target has no note.
     repository.forgetDamage(FILE);
     return note.isPresent() || unreadable || repository.has(FILE) ? note : Optional.of(EMPTY);
   }

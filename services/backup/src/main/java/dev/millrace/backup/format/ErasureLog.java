@@ -27,6 +27,7 @@ public final class ErasureLog {
   /// form of [Snapshot#foreignErasures].
   public static Optional<String> extend(Repository repository, ErasedList storeErasures) {
     Optional<ErasedList> stored = find(repository);
+    // If the log is lost, recover the erasures that only the target had from the newest snapshot.
     ErasedList targetErasures = stored.orElseGet(() -> foreignOfNewest(repository));
     if (stored.isEmpty() || !storeErasures.notIn(targetErasures).isEmpty()) {
       repository.write(FILE, bytes(storeErasures.plus(targetErasures)));
@@ -42,6 +43,7 @@ public final class ErasureLog {
     return repository.read(FILE).map(ErasureLog::parse);
   }
 
+  /// Reads an earlier version of the log, which an S3 object lock has preserved.
   private static Optional<ErasedList> find(Repository repository, BackupTarget.Earlier earlier) {
     var earlierRepository = new Repository(earlier.target(), repository.key(), repository.keys());
     Optional<ErasedList> found = find(earlierRepository);

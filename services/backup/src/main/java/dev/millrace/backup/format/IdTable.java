@@ -19,6 +19,8 @@ import java.util.stream.IntStream;
 /// table is kept in a memory-mapped file, so the kernel decides how much of it stays in memory.
 /// Several threads may read it as long as none modifies it.
 ///
+/// The table uses linear probing, and grows when it is three-quarters full. Sizes are in bytes:
+///
 /// ```
 /// a slot: | id 16 | 1 when it is used: 4 | three fields: 3 × 4 |
 /// ```
@@ -130,6 +132,8 @@ final class IdTable implements AutoCloseable {
     return slots.get(ValueLayout.JAVA_LONG, slot * SLOT_BYTES + which * Long.BYTES);
   }
 
+  /// Hashes an id to a slot. The upper 64 bits of `hash * capacity` are always below `capacity`,
+  /// so no division is needed.
   private int initialSlot(Id128 id) {
     return (int)
         Math.unsignedMultiplyHigh(

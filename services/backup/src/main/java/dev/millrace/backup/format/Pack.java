@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 
 /// The table of contents of a *pack*, which is a backup file that holds many encrypted *blobs*
 /// (chunks of file contents, or catalog data). The table is stored at the end of the pack, and
-/// again in an index file.
+/// again in an index file. It has no offsets, because the blobs follow each other without gaps from
+/// the start of the pack. Sizes are in bytes:
 ///
 /// ```
 /// | pack id 16 | number of blobs 4 | for each blob: id 16, encrypted length 4 |
@@ -41,7 +42,9 @@ public record Pack(Id128 id, List<Blob> blobs) {
         : Optional.empty();
   }
 
-  /// Returns the file size of a pack with this many blobs and this total of encrypted bytes.
+  /// Returns the file size of a pack with this many blobs and this total of encrypted bytes. The
+  /// file holds the blobs, the table, the table's four-byte offset and the parity. The table's
+  /// header has the same size as an entry, hence `blobs + 1`.
   static int fileBytes(int blobs, int encryptedBytes) {
     return Parity.fileBytes(
         encryptedBytes + SegmentCipher.encryptedLength((blobs + 1) * ENTRY_BYTES) + Integer.BYTES);

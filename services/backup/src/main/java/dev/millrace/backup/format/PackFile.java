@@ -24,10 +24,16 @@ final class PackFile {
   private static final int MAX_FAILED_READS = 48;
 
   private final Repository repository;
+
+  /// The selected pack's cipher for each recovery key, since it may still use a replaced key.
   private final List<SegmentCipher> ciphers = new ArrayList<>();
+
   private byte[] encrypted = new byte[0];
   private byte[] plain = new byte[0];
+
+  /// The offset in the file of the first byte of `encrypted`.
   private int start;
+
   private int failedReads;
 
   PackFile(Repository repository) {
@@ -64,11 +70,14 @@ final class PackFile {
     if (count.orElse(0) < 0) {
       return Optional.empty();
     }
+    // The file is too short, or the disk has reported a read error.
     Arrays.fill(encrypted, count.orElse(0), fileBytes, (byte) 0);
     failedReads = 0;
     if (count.isEmpty()) {
       salvage(file, 0, fileBytes);
     }
+    // Such a file is at best CORRECTED. If it can't be corrected and some reads have failed, it is
+    // UNREADABLE rather than LOST, because the unread bytes may be intact.
     Integrity found = Parity.correct(encrypted, fileBytes).worse(Integrity.CORRECTED);
     return Optional.of(found.contentAvailable() || failedReads == 0 ? found : Integrity.UNREADABLE);
   }
@@ -111,6 +120,7 @@ final class PackFile {
     if (end < Integer.BYTES || end > fileBytes) {
       return Optional.empty();
     }
+    // The last four bytes of the payload give the offset of the table, which ends just before them.
     end -= Integer.BYTES;
     int offset = ByteBuffer.wrap(encrypted).getInt(end);
     return offset >= 0 && offset < end && decrypt(offset, end - offset)

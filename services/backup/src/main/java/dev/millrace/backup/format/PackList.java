@@ -80,7 +80,9 @@ public final class PackList implements AutoCloseable {
     packs.set(slot, EXPECTED_SIZE_FIELD, pack.fileBytes());
     boolean firstHasRightSize = packs.get(slot, FIRST_COPY_FIELD) - 1 == pack.fileBytes();
     boolean secondHasRightSize = packs.get(slot, SECOND_COPY_FIELD) - 1 == pack.fileBytes();
-    Integrity outcome = firstHasRightSize || secondHasRightSize ? Integrity.CORRECTED : Integrity.LOST;
+    // A copy with the wrong size can be repaired if the other copy has the right size.
+    Integrity outcome =
+        firstHasRightSize || secondHasRightSize ? Integrity.CORRECTED : Integrity.LOST;
     if (!firstHasRightSize) {
       repository.recordDamage(Pack.file(pack.id()), outcome);
     }
@@ -100,6 +102,7 @@ public final class PackList implements AutoCloseable {
   /// @param indexed receives the packs that are listed in an index file
   /// @param unindexed receives the packs that aren't in any index file
   void visit(Consumer<Pack> indexed, Consumer<Pack> unindexed) {
+    // Deleted packs start out as seen, so that they are skipped.
     var seen = (BitSet) deleted.clone();
     forEachIndexed(pack -> {
       int slot = packs.find(pack.id());
@@ -184,6 +187,7 @@ public final class PackList implements AutoCloseable {
     return packs.id(slot);
   }
 
+  /// Returns a pack's correct size if that is known, and otherwise the size of its larger copy.
   int fileBytes(int slot) {
     int expected = packs.get(slot, EXPECTED_SIZE_FIELD);
     return expected > 0

@@ -36,6 +36,8 @@ public final class PackReader {
     file.selectPack(selection.pack());
     List<Pack.Blob> blobs = selection.blobs();
     List<Pack.Blob> bad = new ArrayList<>();
+    // Split the blobs, which are sorted by offset, into runs at each large gap. Each run is fetched
+    // with one read. If that read fails, all blobs of the run count as bad.
     for (int first = 0, next = 1; first < blobs.size(); next++) {
       if (next == blobs.size()
           || blobs.get(next).offset() - blobs.get(next - 1).end() > GAP_BYTES) {
@@ -85,6 +87,7 @@ public final class PackReader {
             found.get() == Integrity.INTACT
                 && badHere.isEmpty()
                 && file.tableOfContents(fileBytes).isPresent();
+        // A blob stays bad only if this copy couldn't supply it either.
         bad = bad.stream().filter(Set.copyOf(badHere)::contains).toList();
         worst = worst.worse(found.get());
       }

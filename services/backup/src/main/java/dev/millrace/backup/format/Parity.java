@@ -14,7 +14,11 @@ import java.util.zip.CRC32C;
 /// |------ 64 blocks of one size -------|
 /// ```
 ///
-/// Any damage within one block is corrected.
+/// Sizes are in bytes. Any damage within one block is corrected: the checksums show which block is
+/// damaged, and the XOR of all other blocks, including the XOR block, restores it.
+///
+/// In this class, `block` is the size of one block, and the *trailer* is the XOR block together
+/// with the checksums.
 final class Parity {
 
   private static final int BLOCKS = 64;
@@ -59,6 +63,7 @@ final class Parity {
     if (bad.length == 1) {
       rebuild(file, block, bad[0]);
     }
+    // Recompute the trailer. Comparing it with the stored one detects damage in the trailer itself.
     byte[] trailer = Arrays.copyOfRange(file, BLOCKS * block, length);
     writeTrailer(file, block);
     int payloadBytes = payloadBytes(file, length);

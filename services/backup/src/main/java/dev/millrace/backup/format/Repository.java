@@ -226,6 +226,9 @@ public final class Repository {
     return read(file, INITIAL_READ_BYTES);
   }
 
+  /// Reads a document, and tries its second copy only if the first is lost or unreadable.
+  ///
+  /// @param expectedBytes an estimate of the file's size, which is used for the first read
   Optional<byte[]> read(String file, long expectedBytes) {
     Copy first = load(file, expectedBytes);
     return choose(
@@ -254,6 +257,11 @@ public final class Repository {
     read(file).ifPresent(bytes -> write(file, bytes));
   }
 
+  /// Returns the content of the first copy that is complete, and records each damaged copy: as
+  /// CORRECTED if the content is available, and otherwise with the worse of the two states.
+  ///
+  /// @param second `MISSING` if there is no second copy or it wasn't read, which isn't recorded as
+  ///   damage
   private Optional<Bytes> choose(String file, Copy first, Copy second) {
     Optional<Bytes> plain =
         Stream.of(first, second)
@@ -279,6 +287,7 @@ public final class Repository {
       return read.isEmpty() ? Copy.UNREADABLE : Copy.MISSING;
     }
     int length = read.get();
+    // If the buffer was filled, the file may be longer, so try again with a larger buffer.
     if (length == bytes.length && length < MAX_FILE_BYTES) {
       return load(name, 4L * length);
     }
@@ -293,6 +302,11 @@ public final class Repository {
     return Failures.emptyOn(ErrorCode.IO_ERROR, () -> target.read(file, offset, into, length));
   }
 
+  /// Checks a document's header, and decrypts it with the first key that fits. A header with
+  /// another version number means that a newer release wrote it. If the marker is intact but no key
+  /// fits, the recovery key must be wrong. Any other failure counts as damage.
+  ///
+  /// @param found the result of the parity check
   private Copy open(String file, byte[] bytes, int payloadBytes, Integrity found) {
     if (payloadBytes > HEADER.length
         && Arrays.equals(HEADER, 0, HEADER.length, bytes, 0, HEADER.length)) {

@@ -101,6 +101,9 @@ public final class ChunkRestore {
     referencedChunks(volume.id())
         .gather(Gatherers.windowFixed(WINDOW_CHUNKS))
         .forEach(ids -> {
+          // Count all these chunks as missing at first, and subtract those that are read. This also
+          // covers the chunks that the backup doesn't have, which `locate` omits. `index.read`
+          // returns the number of chunks that it couldn't read.
           missing.addAndGet(ids.size());
           for (BlobIndex.Selection selection : index.locate(ids)) {
             pool.submit(reader -> {
@@ -135,6 +138,7 @@ public final class ChunkRestore {
           || bytes + ChunkBatch.sizeBytes(chunk) > ChunkBatch.MAX_BYTES) {
         flush();
       }
+      // Copy the bytes, because the reader reuses its array for the next blob.
       waiting.add(Blobs.chunk(id, Arrays.copyOf(blob, length), length));
       bytes += ChunkBatch.sizeBytes(chunk);
     }
