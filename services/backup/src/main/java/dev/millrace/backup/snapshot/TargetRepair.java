@@ -157,7 +157,7 @@ public final class TargetRepair {
   private List<String> failures(TargetInspection inspection, List<SnapshotState> states) {
     boolean damaged = states.stream().anyMatch(SnapshotState::damaged);
     Set<String> newlyDamagedFiles = Set.copyOf(inspection.newDamage());
-    Map<String, Long> recordedAbsentParts = inspection.recordedDamage().snapshots();
+    Map<String, Long> recorded = inspection.recordedDamage().snapshots();
     return Stream.concat(
             repository.damage().entrySet().stream()
                 .filter(it ->
@@ -167,7 +167,7 @@ public final class TargetRepair {
                 .map(it -> ProblemMessages.damagedFile(repository, it.getKey()))
                 .limit(ProblemMessages.MAX_LISTED),
             states.stream()
-                .filter(it -> it.damaged() && it.absentParts() > recordedAbsentParts.getOrDefault(it.id(), 0L))
+                .filter(it -> it.damaged() && it.absentParts() > recorded.getOrDefault(it.id(), 0L))
                 .map(it -> ProblemMessages.damaged(repository, it))
                 .limit(ProblemMessages.MAX_LISTED))
         .toList();
