@@ -149,7 +149,11 @@ public final class Erasures implements AutoCloseable {
   }
 
   /// Runs one erasure, or only its search for a dry run. The result lists what was or would be
-  /// destroyed, the related items that were kept, and the places where data may remain.
+  /// destroyed, the related items that were kept, and the places where data may remain. Its last
+  /// argument says whether the erasure is complete, so that nothing related can still be read.
+  ///
+  /// Two kinds of finding are only reported: other places from which the data could be recovered
+  /// (`elsewhere`), and copies of job results whose inputs are unknown (`untraced`).
   private Erasure erase(String id, Caller caller, Erase request) {
     KeyScope target = request.target();
     requireNoMove(target);
@@ -175,8 +179,6 @@ public final class Erasures implements AutoCloseable {
         && !reachesBackups(order)) {
       throw notFoundError(target);
     }
-    // Collect what is only reported: other places from which the data could be recovered
-    // (`elsewhere`), and copies of job results whose inputs are unknown (`untraced`).
     var sources = new OtherRecoverySources(parts.catalog(), round);
     boolean backedUp = !BackupWithErasedData.of(parts.catalog(), nowMillis).isEmpty();
     List<Item> elsewhere =
@@ -208,8 +210,6 @@ public final class Erasures implements AutoCloseable {
     }
     leftovers.addAll(RemainingData.of(parts, round));
     TraceResults remaining = round.trace().results();
-    // The three lists are what is destroyed, what is kept, and what can't be removed. The last
-    // argument says whether the erasure is complete, so that nothing related can still be read.
     return new Erasure(
         target.toString(),
         request.dryRun(),

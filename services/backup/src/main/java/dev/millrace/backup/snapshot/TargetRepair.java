@@ -153,7 +153,8 @@ public final class TargetRepair {
 
   /// Returns the failures to report. A loss that an earlier task already reported is left out, so
   /// that it doesn't fail every later run. An unreadable file is reported on every run while any
-  /// snapshot is damaged, because that snapshot may need it.
+  /// snapshot is damaged, because that snapshot may need it. A damaged snapshot is reported if it
+  /// lacks more parts than the last task recorded.
   private List<String> failures(TargetInspection inspection, List<SnapshotState> states) {
     boolean damaged = states.stream().anyMatch(SnapshotState::damaged);
     Set<String> newlyDamagedFiles = Set.copyOf(inspection.newDamage());
