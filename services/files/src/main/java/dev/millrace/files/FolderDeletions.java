@@ -51,10 +51,10 @@ public final class FolderDeletions implements MoveParticipant {
     }
   }
 
-  /// Returns the period of a folder's last deletion. This is the reported period, for the newest
-  /// deleted file or a folder above it, that contains that file's deletion. If none was reported,
-  /// the period is inferred. If the folder has no deleted files, returns an empty period, which
-  /// ends before it begins.
+  /// Returns the period of a folder's last deletion. It finds the most recently deleted file, and
+  /// then checks the folders above that file, nearest first, for a reported period that contains
+  /// the time of the delete. If there is none, the period is inferred. If the folder has no deleted
+  /// files, returns an empty period, which ends before it begins.
   Period lastDeletion(KeyScope folder) {
     Optional<Listed> newest =
         currentDeleteMarkers(folder).max(Comparator.comparingLong(Listed::createdMillis));
@@ -81,6 +81,8 @@ public final class FolderDeletions implements MoveParticipant {
                     marker -> (toMillis - marker.createdMillis()) / PAUSE_MILLIS,
                     TreeMap::new,
                     Collectors.summarizingLong(Listed::createdMillis)));
+    // Slot 0 holds the newest deletes, so this loop goes back in time. A long pause can only lie
+    // between two slots, never within one.
     long fromMillis = toMillis;
     for (LongSummaryStatistics slot : slots.values()) {
       if (fromMillis - slot.getMax() > PAUSE_MILLIS) {

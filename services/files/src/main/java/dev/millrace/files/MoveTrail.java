@@ -105,6 +105,8 @@ public record MoveTrail(Catalog catalog) {
     while (!moves.isEmpty()) {
       MoveRecord move = moves.remove();
       for (VersionId id : move.versions()) {
+        // Follow the move only if it led to the name that the entry has been traced back to, and if
+        // it is older than every move already followed for this entry.
         if (names.getOrDefault(id, name).equals(move.to())
             && earliest.merge(id, move.sequence(), Math::min) == move.sequence()) {
           names.put(id, move.from());

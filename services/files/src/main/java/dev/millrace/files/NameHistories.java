@@ -85,10 +85,13 @@ public final class NameHistories {
     return mayRead(caller, name) ? name.toString() : "a location that you can't access";
   }
 
+  /// Lists one page of the readable keys under a prefix that whole moves have left since a given
+  /// time, or that they have arrived at if `request.arrivals()` is set.
   private MovedKeys movedKeys(Caller caller, OfMoves request) {
     String kind = request.arrivals() ? MoveRecord.BY_NEW : MoveRecord.BY_OLD;
     String prefix = new KeyScope(request.bucket(), request.prefix()).toString();
-    // In a record key, the name is followed by a NUL character.
+    // In a record key, the name is followed by a NUL character. Appending `\1` therefore starts the
+    // listing after all the records of the previous page's last name.
     Optional<String> start = request.after().map(key -> request.bucket() + "/" + key + "\1");
     return new MovedKeys(
         Page.<StoredRecord>stream(last ->
@@ -166,6 +169,8 @@ public final class NameHistories {
         gaps.put(expires ? id : HistoryGap.UNRECORDED, new HistoryGap(0, next.createdMillis()));
       }
     }
+    // Look for a move by copying that happened after that time, and whose source already existed
+    // then. Its copy must still be in this history, and its source must have been destroyed.
     Optional<String> renamedFrom =
         trail
             .movesTo(name)
@@ -236,6 +241,8 @@ public final class NameHistories {
                               it.getValue().equals(name) && wasCreatedBy(it.getKey(), millis)));
           Optional<Listed> file = entryAtTime.filter(it -> !it.deleteMarker() && !wasDestroyed);
           boolean readable = mayRead(caller, to);
+          // The arguments are the new name, whether a file existed at that time, its version then,
+          // whether `name` has that content again, and the versions added later.
           return new Departure(
               displayName(caller, to),
               wasDestroyed || file.isPresent(),

@@ -234,6 +234,7 @@ public final class Trash {
   private Outcome purgeKey(Caller caller, BucketName bucket, KeyHistory history) {
     Outcome outcome = Outcome.DESTROYED;
     for (Listed entry : history.trash().reversed()) {
+      // If a locked version has survived, keep the marker that hides it.
       if (entry.deleteMarker() && outcome == Outcome.LOCKED) {
         continue;
       }

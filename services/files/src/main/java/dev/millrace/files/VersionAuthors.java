@@ -63,6 +63,9 @@ public record VersionAuthors(Catalog catalog, PermissionCheck rights, Audit audi
     };
   }
 
+  /// Finds who stored a version. For a job result, that is the user who ran the job. Otherwise, it
+  /// is the user whose audit entry names the version as `BUCKET/KEY@ID`. An upload through a link
+  /// is audited without a version id, so it is matched by file name and time instead.
   private static Optional<String> writer(StoredVersion file, AuditSearch log) {
     Optional<JobId> job = JobVersions.writer(file);
     if (job.isPresent()) {
@@ -99,6 +102,7 @@ public record VersionAuthors(Catalog catalog, PermissionCheck rights, Audit audi
   /// id of the preceding version instead of the marker's, so both ids are tried.
   private Optional<String> deleter(DeleteMarker marker, AuditSearch log) {
     String key = marker.key().value();
+    // List the one entry after the marker, which is the next older version of the key, if any.
     var below =
         new ListRequest(
             marker.bucket(),

@@ -35,9 +35,17 @@ public final class WriteForecast {
   private final BucketName bucket;
   private final long nowMillis;
   private final RetentionForecast retention;
+
+  /// Descriptions of the bucket's active share links, by the file or folder that they serve.
   private final Map<KeyScope, List<String>> links;
+
+  /// Whether to report that the bucket's policy or ACL may give other people access. It is never
+  /// reported when a deletion is being undone.
   private final boolean hasPolicy;
+
+  /// Whether a write destroys the key's *null version*, which was stored without versioning.
   private final boolean replacesNullVersion;
+
   private final BiConsumer<Consequence, String> onConsequence;
   private @Nullable FileReaderLookup readerLookup;
 
@@ -142,6 +150,8 @@ public final class WriteForecast {
         .sorted()
         .forEach(it -> onConsequence.accept(Consequence.GAINS, it));
     for (Caller person : readerLookup().people()) {
+      // A person who may read only a subfolder of the target counts too, because results may be
+      // stored there.
       boolean reads =
           person.may(Right.READ, bucket, target.path())
               || person.grants().stream()

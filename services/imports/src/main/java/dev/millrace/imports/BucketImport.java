@@ -127,6 +127,7 @@ public final class BucketImport {
           while (order.compare(sourceKey, key) < 0 && atSource.hasNext()) {
             sourceKey = atSource.next();
           }
+          // Visit a key that the source lacks once, if any of its versions was imported.
           if (!key.equals(sourceKey)
               && !key.equals(lastVisitedKey)
               && CopyIds.isImported(copy.version())) {
@@ -184,6 +185,7 @@ public final class BucketImport {
               why -> source.reportOmitted(what + " (" + why + ")"),
               () -> reportOutdatedSetting(what));
     }
+    // `versions()` and `locks()` say whether the bucket in Millrace has versioning and object lock.
     if (source.hasVersioning() && !found.versions()) {
       reportOutdatedSetting("versioning");
     } else if (source.versioning().isPresent() && !source.hasVersioning() && found.versions()) {

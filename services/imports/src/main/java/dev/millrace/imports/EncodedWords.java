@@ -15,6 +15,8 @@ import java.util.regex.Pattern;
 
 /// Decodes metadata values. MinIO and AWS send non-ASCII values as encoded words (RFC 2047).
 final class EncodedWords {
+  /// Matches `=?UTF-8?B?TEXT?=`, whose text is Base64, or `=?UTF-8?Q?TEXT?=`. The text consists of
+  /// visible ASCII characters other than `?`.
   private static final Pattern WORD = Pattern.compile("(?i)=\\?utf-8\\?([bq])\\?([!->@-~]*)\\?=");
 
   private EncodedWords() {}
@@ -47,6 +49,7 @@ final class EncodedWords {
     }
   }
 
+  /// Decodes the Q encoding, in which `=XX` is a byte in hexadecimal and `_` is a space.
   private static byte[] unquoted(String text) {
     var bytes = new ByteArrayOutputStream();
     for (int at = 0; at < text.length(); ) {

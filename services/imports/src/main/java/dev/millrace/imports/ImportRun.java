@@ -38,6 +38,7 @@ public record ImportRun(
   /// The versions that Millrace has under a prefix.
   Stream<Listed> listTargetVersions(BucketName bucket, String prefix) {
     return Page.<Listed>stream(last -> {
+      // This reports no progress, but gives the listener a chance to stop the import.
       listener.received(0);
       var after =
           last.map(it -> new ListRequest.Cursor(it.key().value(), Optional.of(it.version())));

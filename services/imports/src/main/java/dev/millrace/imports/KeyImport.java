@@ -55,6 +55,8 @@ final class KeyImport implements AutoCloseable {
     this.current = diff.current().map(HistoryEntry::id);
   }
 
+  /// Reads the next page of the key's history in Millrace, newest first. An entry that isn't older
+  /// than the previous page means that the history has changed in the meantime, which is an error.
   private Page<HistoryEntry> page(Optional<HistoryEntry> after) {
     HistoryPage page =
         run.target()
@@ -298,6 +300,8 @@ final class KeyImport implements AutoCloseable {
   /// Whether a copy is an old version that only Millrace has kept. This happens when an object is
   /// overwritten in an unversioned source bucket, while the bucket in Millrace is versioned.
   private boolean isKeptByLocalVersioning(HistoryEntry copy) {
+    // The original had no version id, but its copy has one. If the origin isn't recorded, assume
+    // the same whenever the source lists no versions.
     return !current.equals(Optional.of(copy.id()))
         && copy.origin()
             .map(it -> it.versionId().isEmpty() && !copy.nullVersion())

@@ -97,6 +97,10 @@ final class SettingsReader {
             .orElse(List.of()));
   }
 
+  /// Requests and parses a setting. Returns empty if that fails, and adds it to [#unknown].
+  ///
+  /// @param parameter the S3 query parameter that selects the setting, as in `GET /BUCKET?cors`
+  /// @param root the name of the root element of the XML response
   private <T> Optional<T> setting(
       BucketSetting setting, String parameter, String root, Function<XmlElement, T> parse) {
     return setting(
@@ -112,6 +116,8 @@ final class SettingsReader {
     return value;
   }
 
+  /// Runs `read`. If the source's response is invalid or unsupported, reports `what` as omitted and
+  /// returns empty. Any other failure is thrown.
   private <T> Optional<T> attempt(String what, Supplier<Optional<T>> read) {
     try {
       return read.get();
@@ -168,6 +174,8 @@ final class SettingsReader {
               : "policy (the source does not send it)");
       return Optional.empty();
     }
+    // Replace the source bucket's name in resource ARNs, so that `arn:aws:s3:::old/*` becomes
+    // `arn:aws:s3:::new/*`. The lookahead leaves longer names, such as `old-2`, unchanged.
     String renamed =
         json.replaceAll(
             "(?<=\"arn:aws:s3:::)" + Pattern.quote(source.name()) + "(?=[/\"\\\\])",

@@ -41,6 +41,7 @@ final class SourceBody extends BlockInput {
     if (length == 0 || offset == version.sizeBytes()) {
       return length == 0 ? 0 : -1;
     }
+    // Retry only after a broken connection. If all attempts fail, the last error is thrown.
     return server.fewAttempts().run(_ -> broken, () -> readOnce(target, at, length));
   }
 
@@ -71,6 +72,8 @@ final class SourceBody extends BlockInput {
     }
   }
 
+  /// Fails unless the response matches the listing. It must have the listed ETag and the remaining
+  /// length, where those are known, and a resumed download must start at `offset`.
   private void requireListedVersion() {
     String etag = reply.header("etag").replace("\"", "");
     String length = reply.header("content-length");

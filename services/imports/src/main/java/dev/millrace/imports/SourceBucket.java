@@ -39,12 +39,14 @@ final class SourceBucket {
     this.name = name;
     this.omissionListener = omissionListener;
     this.versioning = read(request("versioning"), "VersioningConfiguration", "versioning state");
+    // If the access key may not read the setting, infer it from the listing.
     boolean versioned =
         versioning
             .map(xml -> xml.text("Status").orElse("").matches("Enabled|Suspended"))
             .orElseGet(() -> listingHasVersions(prefix));
     this.listing =
         new ObjectListing(server::response, name, prefix, versioned && mayListVersions(prefix));
+    // Object lock requires versioning, so a bucket that is known to be unversioned has no locks.
     this.objectLock =
         versioned || versioning.isEmpty()
             ? read(request("object-lock"), "ObjectLockConfiguration", "object locks")

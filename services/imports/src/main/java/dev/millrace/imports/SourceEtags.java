@@ -31,6 +31,8 @@ final class SourceEtags {
     if (!form.matches()) {
       return Optional.empty();
     }
+    // A count of 0 means a plain MD5, which needs no part sizes. A single part is the whole
+    // version. Otherwise, each part's size is requested from the source.
     int count = form.group(1) == null ? 0 : Integer.parseInt(form.group(1));
     if (count == 1 && version.sizeBytes() > 0) {
       return Optional.of(new Expected(version.etag(), List.of(version.sizeBytes())));

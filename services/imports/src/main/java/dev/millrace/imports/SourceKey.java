@@ -88,6 +88,8 @@ final class SourceKey implements AutoCloseable {
           listed.sorted().filter(it -> it.version().deleteMarker()).iterator();
       Numbered version = next(versions);
       Numbered marker = next(markers);
+      // The merge yields the newest entry first. Number the entries downwards, so that sorting by
+      // number puts the oldest first.
       for (long place = count - 1; place >= 0; place--) {
         if (version != null && (marker == null || isNewer(version, marker))) {
           ordered.add(new Numbered(place, version.version()));

@@ -90,6 +90,7 @@ record VersionCopy(
     }
   }
 
+  /// Downloads the version a second time, and stores it if it matches the first download's MD5.
   private ObjectInfo readAgain(String md5, Map<String, String> tags, Optional<ObjectLock> lock) {
     try (SourceBody again = open()) {
       ObjectInfo copy = put(again, new Expected(md5, List.of()), tags, lock);

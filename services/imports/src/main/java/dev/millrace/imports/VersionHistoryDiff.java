@@ -83,6 +83,9 @@ final class VersionHistoryDiff implements AutoCloseable {
         targetCount++;
       });
       boolean anyCopy = copies.sorted().findAny().isPresent();
+      // The import would override a current entry that someone wrote in Millrace. A local delete
+      // marker counts only if the key has imported copies. `planSteps` clears the flag if the
+      // marker turns out to stand in for one at the source.
       wouldUndoLocalChange =
           sourceCount > 0
               && current
@@ -135,6 +138,9 @@ final class VersionHistoryDiff implements AutoCloseable {
   /// @param deletedInMillrace whether the newest entry in Millrace is a delete marker that wasn't
   ///   imported. It can stand in for a delete marker that ends the source's history
   private void planSteps(Iterator<Pair> pairs, boolean deletedInMillrace) {
+    // `depth` is the position in Millrace's history of the entry that was matched last, where 0 is
+    // the current version. It starts just beyond the oldest entry. `standIns` counts the unused
+    // stand-ins directly after that entry.
     long depth = targetCount;
     long standIns = oldestStandIns;
     boolean inPlace = true;
@@ -148,9 +154,11 @@ final class VersionHistoryDiff implements AutoCloseable {
           && !pairs.hasNext()
           && deletedInMillrace
           && depth > 0) {
+        // Both histories end with a delete marker, so the one in Millrace is the stand-in.
         depth = 0;
         wouldUndoLocalChange = false;
       } else if (pair.version().deleteMarker() && standIns > 0) {
+        // Use the next stand-in. If that is the current entry, it isn't a local change.
         standIns--;
         depth--;
         wouldUndoLocalChange &= depth > 0;

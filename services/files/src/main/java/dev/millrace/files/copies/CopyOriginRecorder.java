@@ -37,6 +37,8 @@ public record CopyOriginRecorder(Catalog catalog, ContentStore content, Guard ri
     handlers.addAction(EraseOperations.NOTE_ROWS, this::recordParameterTable);
   }
 
+  /// Records the table from which a `--rows` job took its rows, unless the job already has one. A
+  /// table that isn't in the store is recorded by its size and MD5, under a placeholder name.
   private void recordParameterTable(Caller caller, EraseOperations.RowTable table) {
     JobInfo job = rights.jobs(caller).progress(table.job()).job();
     if (!job.spec().program().settings().rows()

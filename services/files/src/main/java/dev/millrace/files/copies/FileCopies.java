@@ -53,6 +53,7 @@ public final class FileCopies {
           ObjectRef current = ObjectRef.current(request.bucket(), request.key());
           ObjectRef version = files.apply(caller).stat(current).ref();
           Optional<ClusterStatus> status = admin.get().cluster().status();
+          // A standalone machine has no cluster status. It has one copy, and needs only one.
           if (status.isEmpty()) {
             return new Copies(1, 1, List.of());
           }
@@ -98,6 +99,8 @@ public final class FileCopies {
                     isAvailable(member)))
             .sorted(Comparator.comparing(Holder::machine))
             .toList();
+    // Find the erasure-coded volume with the fewest spare shards. For such a volume, `copies()` is
+    // the number of available shards, and `needed()` is how many of them a read requires.
     Optional<Copies> stripes =
         volumes.stream()
             .filter(Volume::striped)
@@ -111,9 +114,12 @@ public final class FileCopies {
                     holders,
                     volume.policy().needed()))
             .min(Comparator.comparingInt(it -> it.copies() - it.needed()));
+    // Report shards unless a replicated volume survives fewer failures. For example, 6 shards of
+    // which 4 are needed survive two failures, as 3 copies do.
     if (stripes.isPresent() && stripes.get().copies() - stripes.get().needed() < copies) {
       return stripes.get();
     }
+    // Express the policy as a number of full copies: the failures that it survives, plus one.
     int targetCopies =
         volumes.isEmpty()
             ? masters.size()

@@ -25,6 +25,8 @@ record DerivedMoves(MoveParts parts) {
   Move addTo(Move move) {
     List<Renamed> all = new ArrayList<>(move.renames());
     long bytes = all.stream().mapToLong(DerivedMoves::bytes).sum();
+    // Each round asks for the results of the renames that the previous round added, because those
+    // results may have results of their own.
     for (int expandedCount = 0; expandedCount < all.size(); ) {
       Move added =
           with(move, all.subList(expandedCount, all.size()))

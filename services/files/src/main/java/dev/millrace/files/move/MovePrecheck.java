@@ -130,6 +130,7 @@ final class MovePrecheck {
     Bucket target = catalog.query(new CatalogQuery.GetBucket(rename.to().bucket()));
     boolean destinationHasFiles = versions.currentVersions(rename.to()).findAny().isPresent();
     anyDestinationHasFiles |= destinationHasFiles;
+    // A vacant destination has no files at all, not even deleted ones.
     boolean vacant = versions.isVacant(rename.to());
     if (!vacant
         && rename.to().folder()
@@ -172,6 +173,9 @@ final class MovePrecheck {
     }
   }
 
+  /// Rejects a key whose new name is inside the folder being moved. If histories are moved, it also
+  /// rejects a history that is too long, that an unversioned target bucket can't hold, or that has
+  /// a locked version.
   private void check(SourceKey key, Bucket source, Bucket target) {
     if (key.rename().from().covers(key.to())) {
       throw invalid(

@@ -135,6 +135,8 @@ final class MoveStep {
     for (int attempt = 1; ; attempt++) {
       var batch = new Batch(move, limit);
       try {
+        // Look for conflicts only if a destination had files when the move began, or after a
+        // failure, which may mean that a file has appeared there since.
         batch.commit(order.occupied() || attempt > 1);
         return;
       } catch (MillraceException e) {
@@ -170,8 +172,11 @@ final class MoveStep {
   private final class Batch {
     private final Move move;
     private final List<SourceKey> keys = new ArrayList<>();
+
+    /// The move's position after this batch. `next.next()` is the index of the rename in progress.
     private MoveState next = row.value();
 
+    /// Collects up to `limit` keys from the stored position on, continuing into later renames.
     Batch(Move move, int limit) {
       this.move = move;
       int versionCount = 0;
@@ -218,6 +223,9 @@ final class MoveStep {
       for (int i = 0; i < keys.size(); i++) {
         SourceKey key = keys.get(i);
         int files = countsTowardsProgress(key) ? 1 : 0;
+        // The first four branches leave the key behind: it changed after the preview, it was first
+        // stored after the move began, its new name is taken, or it belongs to an analysis whose
+        // report is skipped.
         if (changed.contains(key)) {
           after = after.plus(0, files, Optional.empty());
         } else if (key.history().getLast().storedMillis() > order.untilMillis()) {

@@ -160,6 +160,9 @@ public final class Moves {
     rights.require(caller, Right.WRITE, rename.to().bucket(), rename.to().path());
   }
 
+  /// Extends the requested renames with their companions, and then with the results that rules have
+  /// derived from them. A companion is included only if it exists, overlaps no other rename, and
+  /// may be moved by the caller. The requested renames stay at the start of the list.
   private Move withCompanions(Caller caller, Request request) {
     MovePrecheck.checkNames(request.renames());
     boolean skips = request.onConflict().equals(Optional.of(OnConflict.SKIP));
@@ -365,6 +368,10 @@ public final class Moves {
         .orElse(new Moved(0, 0, 0, Optional.empty()));
   }
 
+  /// Converts a move's progress into a response for `moveOne`, which counts only the files moved
+  /// since the previous response. The links are counted in the last response.
+  ///
+  /// @param reportedFiles the number of files that earlier responses have reported
   private static Moved moved(Progress progress, long reportedFiles) {
     long files = progress.files() - reportedFiles;
     if (!progress.done()) {

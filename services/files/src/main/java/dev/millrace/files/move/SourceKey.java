@@ -35,6 +35,8 @@ record SourceKey(Renamed rename, List<Listed> history) {
   static Stream<SourceKey> of(
       UncheckedVersionLookup versions, Renamed rename, Optional<String> after) {
     Iterator<Listed> rest = versions.list(rename.from(), true, after).iterator();
+    // The end of a history shows only when the next key's first entry is read. `ahead` holds that
+    // entry until the next call.
     Deque<Listed> ahead = new ArrayDeque<>();
     Supplier<List<Listed>> next =
         () -> {

@@ -83,6 +83,8 @@ public final class Expiry {
     long now = clock.currentMillis();
     var keys = new KeyExpiry(catalog, ids, periodMillis, now, inUse);
     String firstNotDuePrefix = RetentionRecords.duePrefix(now + 1);
+    // The keys of the `DUE` index are `TIME/BUCKET/KEY`, and the time has a fixed width, so the
+    // due records sort before this prefix. The keys of `CHANGED` are plain `BUCKET/KEY`.
     long destroyed =
         examineIndexedKeys(
             keys,
@@ -155,6 +157,9 @@ public final class Expiry {
     }
   }
 
+  /// Returns the changes for one page of a survey: the keys to mark as changed, and the survey's
+  /// new position. A rule that counts downloads can expire any version, so it marks every key. Any
+  /// other rule marks only the keys that have an old version or a delete marker.
   private List<RecordChange> surveyPage(Row<Survey> survey) {
     Optional<Row<StoredKeepRule>> rule =
         records

@@ -34,6 +34,7 @@ record ExpiryPlan(List<Listed> destroy, boolean hide, Optional<Long> nextMillis)
       Listed listed = entry.listed();
       Optional<Long> expiresMillis =
           listed.deleteMarker() ? Optional.empty() : expiryOf.apply(entry);
+      // Destroy a delete marker if nothing older stays, and a version if it has expired.
       if (listed.deleteMarker()
           ? !olderStays
           : expiresMillis.filter(at -> at <= nowMillis).isPresent()) {

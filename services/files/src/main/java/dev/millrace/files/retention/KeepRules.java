@@ -178,6 +178,7 @@ public final class KeepRules {
     if (deletion.isPresent()) {
       reason = ExpiryExplanations.explain(deletion.get());
     } else if (!byRule.map(count::effectiveExpiry).equals(byRule)) {
+      // A time stored by `keep` is later than the time that the rule gives.
       reason = "kept longer for a link";
     } else if (bucket.system() && !bucket.equals(BucketName.RESULTS)) {
       reason =
@@ -327,6 +328,7 @@ public final class KeepRules {
     return Records.retrying(() -> {
       Optional<Row<StoredKeepRule>> stored = records.get(RULES, bucket.value());
       StoredKeepRule before = ruleOf(bucket, stored);
+      // An absent field keeps its previous value. An age of 0 means that old versions never expire.
       Optional<Long> age =
           request.oldVersionsMillis().or(before::oldVersionsMillis).filter(it -> it > 0);
       boolean byRequests = request.byRequests().orElse(before.byRequests());
@@ -369,6 +371,8 @@ public final class KeepRules {
     downloadCounter.ruleChanged();
   }
 
+  /// Destroys a noncurrent version, provided that `old.current()` is still the key's newest entry.
+  /// The newest entry itself may be destroyed only if it is a delete marker with nothing below it.
   private void destroyOld(Caller caller, OldVersion old) {
     rights.requireDestroy(caller, old.bucket(), old.key().value());
     String name = old.bucket() + "/" + old.key();

@@ -138,6 +138,8 @@ final class KeyExpiry {
                         new Mark())));
       }
       boolean countsDownloads = rule.filter(row -> row.value().byRequests()).isPresent();
+      // Delete the count records that are no longer needed: the orphans, and those that hold only
+      // a download count although the rule doesn't use it.
       counts.values().stream()
           .filter(row ->
               orphans.containsKey(row.key())
@@ -147,6 +149,9 @@ final class KeyExpiry {
       records.change(changes);
     }
 
+    /// Receives the key's entries, newest first, and keeps the oldest `WINDOW_ENTRIES` of them. The
+    /// reader may start again at the current version after a concurrent change, so that version
+    /// resets the history. Always returns true, to continue reading.
     private boolean addToHistory(Entry entry) {
       if (entry.listed().current()) {
         current = Optional.of(entry.listed().version());
@@ -178,6 +183,7 @@ final class KeyExpiry {
             new CatalogCommand.DestroyVersion(bucket, key, listed.version()));
         destroyed++;
       }
+      // If only the oldest part of a long history was examined, continue in the next run.
       return truncated && destroyed > 0 ? Optional.of(nowMillis + 1) : plan.nextMillis();
     }
 

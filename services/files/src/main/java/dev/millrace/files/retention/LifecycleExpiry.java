@@ -149,6 +149,8 @@ public final class LifecycleExpiry {
               .map(rule -> rule.filter().prefix().orElse(""))
               .distinct()
               .toList();
+      // Skip a prefix that lies within another one, such as `logs/old/` within `logs/`. Each scan
+      // applies all the rules.
       for (String prefix : prefixes) {
         if (prefixes.stream()
             .noneMatch(other -> !other.equals(prefix) && prefix.startsWith(other))) {
@@ -160,6 +162,8 @@ public final class LifecycleExpiry {
       flush();
     }
 
+    /// Applies the rules to one entry, and returns whether to continue. Entries arrive key by key,
+    /// newest first, so a current entry begins a new key.
     private boolean examine(ExpiryPlan.Entry entry) {
       Listed listed = entry.listed();
       if (listed.current()) {
@@ -185,7 +189,8 @@ public final class LifecycleExpiry {
     }
 
     /// Finishes a key, and removes its delete marker if nothing else is left and a rule asks for
-    /// that.
+    /// that. The rule must not filter by tag or size, and must either expire the marker by its date
+    /// or enable the removal of lone markers (`Expiration.markers`).
     private void endKey() {
       current
           .filter(listed ->
@@ -238,6 +243,10 @@ public final class LifecycleExpiry {
       return tags;
     }
 
+    /// Queues an S3-style delete.
+    ///
+    /// @param version the version to destroy permanently, or empty to delete the key, which adds a
+    ///   delete marker in a versioned bucket
     private void delete(Listed listed, Optional<VersionId> version) {
       var delete =
           new ObjectCommand.Delete(

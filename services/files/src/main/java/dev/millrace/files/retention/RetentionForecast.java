@@ -179,6 +179,7 @@ public final class RetentionForecast {
   public void reportUndeleteConsequences(
       ObjectKey key, BiConsumer<Consequence, String> consequences) {
     List<Listed> history = hasRules() ? records.versions().history(bucket.name(), key) : List.of();
+    // Entry 0 is the delete marker. Evaluate entry 1 as if it were the current version again.
     if (history.size() > 1 && expiryMillis(key, versions(history.subList(1, 2)), 0) <= nowMillis) {
       consequences.accept(Consequence.OVERDUE, bucket.name() + "/" + key);
     }
@@ -237,6 +238,7 @@ public final class RetentionForecast {
       List<Version> after,
       BiConsumer<Consequence, String> consequences) {
     String name = bucket.name() + "/" + key;
+    // Holds each version's new expiry time if it must be reported, and `NEVER` otherwise.
     long[] advancedExpiries = new long[after.size()];
     for (int i = 0; i < after.size(); i++) {
       long end = expiryMillis(key, after, i);
@@ -299,6 +301,9 @@ public final class RetentionForecast {
   /// @param newerCount the number of newer versions and delete markers
   Lifetime lifetime(ObjectKey key, Version version, Optional<Version> successor, long newerCount) {
     long dayMillis = Duty.lifecycleDay().toMillis();
+    // A lifecycle rule counts from creation for the current version, and from replacement for an
+    // old one. It can also keep the newest old versions, so it needs to know how many noncurrent
+    // entries are newer than this one, which is `newerCount` without the current entry.
     ToLongFunction<LifecycleRule> due =
         rule ->
             successor.isEmpty()

@@ -128,6 +128,8 @@ public final class RetentionMoves implements MoveParticipant {
         .filter(rule ->
             rule.enabled() && (rule.expiration().isPresent() || rule.noncurrent().isPresent()))
         .filter(rule -> {
+          // A rule applies if the destination is under its prefix, or if its prefix lies inside the
+          // destination folder.
           String prefix = rule.filter().prefix().orElse("");
           String to = rename.to().path();
           return (to.startsWith(prefix) || (rename.to().folder() && prefix.startsWith(to)))
@@ -146,6 +148,7 @@ public final class RetentionMoves implements MoveParticipant {
       return List.of();
     }
     List<RecordChange> changes = new ArrayList<>();
+    // Skip the keys that were moved by copying, because their versions stay under the old name.
     for (MovedKey key : keys.stream().filter(it -> it.copies().isEmpty()).toList()) {
       String from = countPrefix(key.from());
       for (Row<Count> row : records.all(RetentionRecords.COUNTS, from)) {

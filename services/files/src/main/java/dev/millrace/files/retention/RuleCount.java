@@ -74,6 +74,8 @@ final class RuleCount implements Predicate<Entry> {
   @Override
   public boolean test(Entry entry) {
     Listed listed = entry.listed();
+    // A version's download count can only delay its expiry. To save lookups, first compute the
+    // expiry without the count, and read the count only if the version would then be due.
     Optional<Long> end = listed.deleteMarker() ? Optional.empty() : end(entry, Count.NONE);
     if (hasRequestCounts && end.filter(at -> at <= takesEffectMillis).isPresent()) {
       String key = RetentionRecords.countKey(bucket, listed.key(), listed.version());

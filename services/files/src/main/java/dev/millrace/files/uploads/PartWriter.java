@@ -129,6 +129,8 @@ record PartWriter(
     Upload upload = open.upload();
     boolean isOnlyPart = open.parts() == 0 && body.endsFile();
     VersionId version = VersionId.parse(upload.id());
+    // The three booleans are `allowInline` (a small file may be kept in the catalog), `md5`
+    // (compute the digest) and `requireFull` (fail rather than store too few copies).
     ContentWriter writer =
         content.write(
             new VersionWriteSpec(

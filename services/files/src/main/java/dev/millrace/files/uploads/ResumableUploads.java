@@ -176,6 +176,7 @@ public final class ResumableUploads {
       var open =
           new OpenUpload(
               upload, request.modified().map(Instant::toString), 0, encrypted, request.cutoff());
+      // An empty file is complete from the start, so store it now, without an `OPEN` record.
       if (upload.finished()) {
         var emptyBody = new UploadBody(InputStream.nullInputStream(), 0);
         return writePart(new Row<>(key(upload.id()), 0, open), emptyBody);

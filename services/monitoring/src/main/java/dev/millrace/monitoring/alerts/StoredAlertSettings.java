@@ -80,6 +80,7 @@ public record StoredAlertSettings(Records records, MasterKeys keys) {
       List<FileCopy> copies = new ArrayList<>(row.value().files());
       Predicate<FileCopy> isFromThisNode = copy -> copy.node().equals(node);
       Predicate<FileCopy> same = copy -> decrypt(copy.destinations()).equals(fileSettings);
+      // Do nothing if this node's copy is up to date. Empty settings are stored as no copy at all.
       if (fileSettings.isEmpty()
           ? copies.stream().noneMatch(isFromThisNode)
           : copies.stream().anyMatch(isFromThisNode.and(same))) {

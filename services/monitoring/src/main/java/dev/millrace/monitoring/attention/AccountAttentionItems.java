@@ -74,6 +74,8 @@ public record AccountAttentionItems(
     };
   }
 
+  /// Lists the blocked rules that the caller manages. It also lists other blocked rules whose input
+  /// or output folder the caller can at least partly read, with advice on whom to tell.
   private Stream<Item> rules(Caller caller) {
     List<Item> managed = managedRules(caller).toList();
     return Stream.concat(
@@ -179,6 +181,8 @@ public record AccountAttentionItems(
         .map(link -> {
           String stem = "upload-" + link.id();
           long files = link.uploads().orElseThrow().files();
+          // Each seen id ends with the link's file count at that time. If the link has 7 files and
+          // `upload-ID.4` was marked as seen, 3 files are new.
           long unseenFiles =
               files
                   - seenIds.stream()

@@ -81,6 +81,10 @@ public record AttentionList(
         recordings.hasAnalyses());
   }
 
+  /// Marks items as seen, or with `undo` as unseen. The caller's own items are matched by the stem
+  /// of their id, which omits the final number, so an item that has changed since it was listed is
+  /// still found. Any other id is passed to `findings` as an analysis. Only the marks that turn out
+  /// to be `Personal`, which apply to the caller alone, are stored here.
   private void mark(Caller caller, Marks request) {
     if (request.ids().size() > AttentionOperations.MOST_MARKED) {
       throw new MillraceException(

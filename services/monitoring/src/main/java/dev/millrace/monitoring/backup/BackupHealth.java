@@ -113,6 +113,9 @@ public final class BackupHealth {
             true);
   }
 
+  /// Returns the problems of each target and disk, keyed by the target's address, which for a disk
+  /// is followed by its name. A target has a problem if its last backup failed or is overdue. With
+  /// a schedule, a backup is overdue after twice the schedule's period.
   private Map<String, Problem> targetProblems() {
     Optional<Duration> period = records.period();
     List<BackupRecords.StoredTarget> targets = records.targets();
@@ -175,6 +178,7 @@ public final class BackupHealth {
               + "run 'millrace backup run'. If you no longer use it, remove it with 'millrace backup rm TARGET --disk NAME'");
     }
     if (!snapshots.damaged().isEmpty()) {
+      // Snapshot ids sort in the order of creation, and both lists are ordered oldest first.
       boolean newestIsDamaged =
           snapshots
                   .damaged()
