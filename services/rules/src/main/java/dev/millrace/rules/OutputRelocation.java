@@ -119,16 +119,16 @@ final class OutputRelocation {
     }
     // If the old name isn't an input, the rule's whole folder was moved, and the relative paths are
     // unchanged.
-    boolean tracked = action.isInput(file.input());
+    boolean wasInput = action.isInput(file.input());
     String output =
-        tracked ? ownership.outputPathAfterMove(moved.to().bucket(), successor) : file.output();
+        wasInput ? ownership.outputPathAfterMove(moved.to().bucket(), successor) : file.output();
     boolean outputHasExpectedName =
-        !tracked || file.producer().isEmpty() || moveOutput(file, output, staysInput(moved));
+        !wasInput || file.producer().isEmpty() || moveOutput(file, output, staysInput(moved));
     keys.addAll(List.of(file.key(), successor.key()));
     transitions.add(
         new TrackedFileStore.Transition(
             Optional.of(moved.stored()),
-            tracked && file.versionOf().isEmpty()
+            wasInput && file.versionOf().isEmpty()
                 ? Optional.of(TrackedFile.of(file.key()))
                 : Optional.empty()));
     if (staysInput(moved)) {

@@ -91,9 +91,9 @@ final class PolicyFindings {
     List<String> texts = new ArrayList<>();
     for (Policy.Statement statement :
         policy.statements().stream().filter(it -> !it.allows()).toList()) {
-      Optional<String> fault =
+      Optional<String> whyNoMatch =
           PolicyCheck.neverMatchesReason(statement, Optional.of(reviewTarget.bucket()));
-      if (fault.isPresent() || !rights(statement, reviewTarget).isEmpty()) {
+      if (whyNoMatch.isPresent() || !rights(statement, reviewTarget).isEmpty()) {
         Policy.Choice principals = statement.principals();
         List<String> names =
             principals.values().stream()
@@ -105,7 +105,7 @@ final class PolicyFindings {
                     reviewTarget.bucket(),
                     text(new Policy.Choice(names, principals.negated())),
                     describe(statement),
-                    fault.map(why -> "; this can never match, because " + why).orElse("")));
+                    whyNoMatch.map(why -> "; this can never match, because " + why).orElse("")));
       }
     }
     return texts;

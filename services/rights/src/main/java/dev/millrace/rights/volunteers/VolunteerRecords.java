@@ -208,7 +208,7 @@ public final class VolunteerRecords implements VolunteerLedger {
   /// record for any suspended volunteer that doesn't have one yet.
   List<Row<History>> suspensionHistories() {
     Map<VolunteerId, VolunteerReputation> reputations = reputations();
-    Map<String, Row<History>> known = histories();
+    Map<String, Row<History>> known = historiesMarkedSuspended();
     if (reputations.entrySet().stream()
         .filter(entry -> entry.getValue().suspended())
         .allMatch(entry -> known.containsKey(entry.getKey().toString()))) {
@@ -221,10 +221,10 @@ public final class VolunteerRecords implements VolunteerLedger {
         records.change(suspension(token));
       }
     }
-    return List.copyOf(histories().values());
+    return List.copyOf(historiesMarkedSuspended().values());
   }
 
-  private Map<String, Row<History>> histories() {
+  private Map<String, Row<History>> historiesMarkedSuspended() {
     return records.all(UncheckedJobs.HISTORIES, "").stream()
         .filter(row -> row.value().suspended())
         .collect(Collectors.toMap(Row::key, row -> row));
