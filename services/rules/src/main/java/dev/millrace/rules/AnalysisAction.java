@@ -153,6 +153,8 @@ record AnalysisAction(
       }
       inputs.add(ObjectRef.of(found.get()));
     }
+    // No job is needed if an up-to-date report exists: the file is done, or has failed if the
+    // report says so. Otherwise the file stays queued.
     if (matchingReport(file, inputs).filter(job -> !isOutdated(job)).isPresent()) {
       return reportedFailure(file).map(file::failed).orElseGet(file::done);
     }
@@ -174,6 +176,7 @@ record AnalysisAction(
     return nameCollides ? scope.path(key) : Recordings.nameOf(scope.path(key));
   }
 
+  /// Whether a job ran another version of the built-in analysis than the current one.
   private boolean isOutdated(JobId producer) {
     return new ProgramVersions(parts).isOutdated(rule, Optional.of(producer));
   }
@@ -211,6 +214,8 @@ record AnalysisAction(
                 .isPresent());
   }
 
+  /// Whether an earlier job had the same template, script versions and inputs as a new job would.
+  /// The template is an argument of the program, and the script versions are in its settings.
   private boolean matches(JobSpec spec, TrackedFile file, List<ObjectRef> inputs) {
     return spec.program()
             .with(ProgramSettings.NONE)
@@ -259,6 +264,7 @@ record AnalysisAction(
   @Override
   public Map<ObjectKey, ErrorMessage> failures(JobInfo job, List<TrackedFile> files) {
     TrackedFile file = files.getFirst();
+    // A job can succeed although the analysis failed. The report then gives the reason.
     Optional<String> failure =
         job.state() == JobState.SUCCEEDED ? reportedFailure(file) : Optional.empty();
     return failure

@@ -89,6 +89,8 @@ record ChangedFileQueuer(
         batch.entries().stream().filter(entry -> scope.changesInput(bucket, entry)).toList();
     List<TrackedFile> files = new ArrayList<>();
     RuleParts.lookUpConcurrently(changes, this::inputsChangedBy).forEach(files::addAll);
+    // A changed file may also be a companion, which is a file that is processed together with an
+    // input. Queue the inputs that need it.
     if (action.hasCompanions()) {
       RuleParts.lookUpConcurrently(
               changes.stream().map(FeedEntry::key).distinct().toList(),
@@ -99,6 +101,7 @@ record ChangedFileQueuer(
                       .toList())
           .forEach(files::addAll);
     }
+    // Changes in the output folder count too, except for writes by the rule's running jobs.
     List<FeedEntry> outputChanges =
         batch.entries().stream()
             .filter(entry -> scope.changesOutput(bucket, entry))
@@ -114,6 +117,8 @@ record ChangedFileQueuer(
         batch.entries().stream().filter(entry -> scope.commitsToInput(bucket, entry)).toList();
     boolean deltaCommitsHandled =
         commits.isEmpty() || !rule.isQuery() || queueDeltaChanges(commits, bucket);
+    // Deleting an output makes the rule's summary files outdated. A full scan starts if the feed
+    // has dropped entries unread, or if the Delta commits couldn't be traced to their files.
     RuleProgress progress =
         outputChanges.stream().anyMatch(entry -> entry.type().deletes())
             ? trackedFiles.progress().withSummaryOutdated()
@@ -150,6 +155,8 @@ record ChangedFileQueuer(
     return true;
   }
 
+  /// Returns the records to queue for a change in the input folder. Normally a file has one record.
+  /// With the option `eachVersion`, each of its versions has its own record and output.
   private List<TrackedFile> inputsChangedBy(FeedEntry entry) {
     ObjectKey key = entry.key();
     if (!action.isInput(key)) {
@@ -161,7 +168,8 @@ record ChangedFileQueuer(
     TrackedFile version = TrackedFile.of(key, entry.version());
     if (entry.type() == FeedEntry.Type.REMOVED
         && MovedInputName.of(parts, rule.definition().bucket(), version).isPresent()) {
-      // The feed has a single entry for all versions of a moved file.
+      // The file was moved. The feed has a single entry for all its versions, so queue the records
+      // of all of them.
       return trackedFiles
           .filesNamed(KeyPaths.stem(key.value()))
           .filter(file -> file.input().equals(key))
@@ -197,6 +205,8 @@ record ChangedFileQueuer(
             .limit(Limits.PAGE_ENTRIES)
             .toList();
     List<TrackedFile> known = trackedFiles.filesAfter(after).limit(Limits.PAGE_ENTRIES).toList();
+    // Merge the two sorted lists, and keep one page of keys. Beyond that point, either list may be
+    // incomplete.
     List<ObjectKey> keys =
         Stream.concat(listed.stream(), known.stream().map(TrackedFile::key))
             .distinct()
@@ -239,6 +249,7 @@ record ChangedFileQueuer(
         transitions(files.stream().filter(file -> seen.add(file.key())).toList());
     var relocation = new OutputRelocation(parts, action, ownership, owner);
     if (relocation.followMoves(transitions.stream().flatMap(it -> it.before().stream()).toList())) {
+      // Like `seen.add` above, `seen.remove` lets each key through only once.
       transitions =
           transitions(
                   files.stream()

@@ -35,7 +35,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /// The action of a rule (a folder automation) that runs a program on each input file separately, as
-/// `run --each` does. The balancer (job scheduler) skips inputs whose outputs are up to date.
+/// `run --each` does. The balancer (job scheduler) skips inputs whose outputs are up to date. An
+/// input can have *companions*: other files that the program needs together with it.
 ///
 /// @param pattern a job request that supplies the program and the options for the rule's jobs
 record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pattern)
@@ -54,6 +55,8 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
 
   @Override
   public boolean isInput(ObjectKey key) {
+    // If the job has companion patterns, a file is an input only if they yield companion names for
+    // it.
     return scope.selects(key)
         && !(hasCompanions() && companions().of(key.value()).isEmpty())
         && !isUnrequestedDeltaFile(key);
@@ -113,6 +116,8 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
               .submit(
                   request(List.of(TrackedFile.of(new ObjectKey(scope.input().path() + absent)))));
     } catch (MillraceException e) {
+      // NO_SUCH_KEY is the expected outcome. It is a real error only if something else is missing
+      // too: the program's `--with` files, or its environment archive.
       ProgramSettings settings = pattern.program().settings();
       if (e.code() != ErrorCode.NO_SUCH_KEY
           || !settings.with().stream().allMatch(this::exists)

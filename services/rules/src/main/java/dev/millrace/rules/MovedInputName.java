@@ -28,6 +28,8 @@ record MovedInputName(KeyScope name, Optional<Long> sinceMillis) {
     ObjectRef currentRef =
         MoveRecord.present(
             parts.catalog()::query, new ObjectRef(bucket, file.input(), file.version()));
+    // `currentRef` is where the recorded moves took the version that the rule last saw. Use that
+    // name if the version is still there, or if there is no time from which to follow the moves.
     MovedInputName found =
         file.seenMillis().isEmpty() || parts.versions().find(currentRef).isPresent()
             ? new MovedInputName(
@@ -49,6 +51,7 @@ record MovedInputName(KeyScope name, Optional<Long> sinceMillis) {
             .filter(move -> move.whole() && move.versions().contains(version))
             .mapToLong(MoveRecord::timeMillis)
             .reduce(seenMillis, Math::max);
+    // Follow the chain of moves, and take the last one.
     return Stream.iterate(
             movesFrom(parts, old)
                 .filter(move -> move.timeMillis() > sinceMillis)

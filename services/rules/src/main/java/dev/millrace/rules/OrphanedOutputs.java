@@ -91,6 +91,8 @@ final class OrphanedOutputs {
     });
   }
 
+  /// Passes each file of the first page of orphans to `action`. An output can be a folder of
+  /// several files, so the page size limits the number of outputs and not the number of files.
   private RuleOrphans visitFirstPage(Consumer<StoredVersion> action) {
     Set<String> outputs = new LinkedHashSet<>();
     boolean reachedEnd =
@@ -132,6 +134,8 @@ final class OrphanedOutputs {
         .flatMap(Optional::stream);
   }
 
+  /// Returns a file in the output folder if it is part of an orphan. A file that no job wrote, such
+  /// as a user's copy of an output, never is.
   private Optional<OrphanFile> orphan(Listed listed) {
     return parts
         .versions()
@@ -145,6 +149,7 @@ final class OrphanedOutputs {
   }
 
   private boolean isOrphan(OutputSource source) {
+    // A deleted input has no current name, so `allMatch` is true for it.
     return couldBeFromThisRule(source)
         && sources.nameAfterMovesAndRenames(source.input()).stream()
             .allMatch(name -> hasOtherOutput(name, source))
@@ -158,6 +163,8 @@ final class OrphanedOutputs {
       return false;
     }
     var key = new ObjectKey(input.path());
+    // A source's label is the input's path in the input folder, or its file name for an analysis.
+    // If the input would get a different label today, it has been renamed.
     return !source
             .label()
             .equals(names.program().isPresent() ? scope.path(key) : KeyPaths.name(key.value()))
@@ -174,9 +181,14 @@ final class OrphanedOutputs {
     return names.inputsOf(output).findAny().isPresent() || belongsToAnotherRule(output);
   }
 
-  /// Returns whether this rule could have produced an output. The recorded input name may predate a
-  /// rename of the rule's folder, so a matching program is accepted in place of a matching folder.
-  /// `names.program()` is empty if the rule analyses recordings or writes a summary.
+  /// Returns whether this rule could have produced an output. That depends on the kind of rule:
+  ///
+  /// - A rule that writes one summary of all files has no outputs of individual inputs.
+  /// - A rule that analyses recordings (`names.program()` is empty) could have produced any
+  ///   analysis result.
+  /// - A rule that runs a program on each file could have produced the output of an `--each` job,
+  ///   if it selects the input's relative path and the input was in its folder. That folder may
+  ///   have been renamed since, so a matching program is accepted in place of a matching folder.
   private boolean couldBeFromThisRule(OutputSource source) {
     ObjectRef input = source.input();
     if (input.bucket().system()

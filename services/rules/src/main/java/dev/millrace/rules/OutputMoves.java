@@ -109,6 +109,7 @@ final class OutputMoves {
                 it -> it.from().folder() ? scope.mayRead(it.from()) : ownership.isInput(it.from()))
             .filter(it -> !isPartOfMove(outputFolderOf(it.from())))
             .flatMap(rename -> eachFile(rename, this::renamesForInput));
+    // Leave out the outputs that keep their names, and those that the user's move already covers.
     return Stream.concat(ofInputs, move.renames().stream().flatMap(this::renamesForPendingMoves))
         .filter(it -> !it.from().equals(it.to()) && move.newNameOf(it.from()).isEmpty())
         .gather(Gatherers.windowFixed(OutputRelocation.BATCH_OUTPUTS))
@@ -120,7 +121,8 @@ final class OutputMoves {
   }
 
   /// Returns the output folder that corresponds to a folder of inputs or former inputs. Returns
-  /// empty for a file, and for a folder that contains the rule's whole input folder.
+  /// empty for a file, and for a folder that contains the rule's whole input folder. For a rule
+  /// from `in/` to `out/`, the folder `in/a/` gives `out/a/`, and `old/` gives `out/moved/old/`.
   private Optional<KeyScope> outputFolderOf(KeyScope folder) {
     return folder.folder() && !folder.covers(scope.input()) && scope.mayRead(folder)
         ? inOutputFolder(folder.path().substring(scope.input().path().length()))
@@ -159,6 +161,7 @@ final class OutputMoves {
     return folder.covers(KeyScope.of(currentRef.bucket(), currentRef.key()));
   }
 
+  /// Lists the file versions at a place, without delete markers and folder markers.
   private Stream<Listed> stored(KeyScope place, boolean allVersions) {
     return versions
         .list(place, allVersions, Optional.empty())
@@ -182,6 +185,9 @@ final class OutputMoves {
   /// Returns the output renames for files that are moved a second time. An earlier move took them
   /// out of the rule, but the rule hasn't moved their outputs yet, because it is blocked or busy.
   private Stream<Renamed> renamesForPendingMoves(Renamed rename) {
+    // Suppose that the input A was moved out of the rule to B, and B is being moved to C. Find the
+    // move from A to B, check that the rule still tracks the file as A, and treat the two moves as
+    // one move from A to C.
     return MoveRecord.arriving(parts.catalog()::query, rename.from())
         .filter(it -> it.whole() && ownership.isInput(it.from()) && !ownership.isInput(it.to()))
         .filter(it ->
@@ -197,6 +203,7 @@ final class OutputMoves {
   }
 
   private Stream<Renamed> renamesForFormerInputs(Renamed rename) {
+    // Skip the lookups for each file if the relevant part of `moved/` contains no outputs.
     Optional<KeyScope> area =
         rename.from().folder()
             ? outputFolderForFormerInputs(rename.from())
@@ -206,6 +213,7 @@ final class OutputMoves {
   }
 
   private Stream<Renamed> renamesForFormerInput(Renamed file) {
+    // Skip a file that is still an input, or that won't move because its new name is taken.
     if (ownership.isInput(file.from())
         || (move.skips() && versions.currentVersions(file.to()).findAny().isPresent())) {
       return Stream.empty();
@@ -248,6 +256,7 @@ final class OutputMoves {
                 .map(to -> new Renamed(from, to)));
   }
 
+  /// Returns `a.txt`, `a (2).txt`, `a (3).txt` and so on, until the name becomes too long.
   private static Stream<KeyScope> numbered(KeyScope place) {
     return Stream.iterate(1, number -> number + 1)
         .map(number ->
@@ -282,6 +291,8 @@ final class OutputMoves {
         .orElseGet(() -> new KeyScope(scope.output().bucket(), scope.output().path() + name));
   }
 
+  /// Applies `query` to the rename of a file. The rename of a folder is first split into a rename
+  /// for each file in it.
   private Stream<Renamed> eachFile(Renamed rename, Function<Renamed, Stream<Renamed>> query) {
     if (!rename.from().folder()) {
       return query.apply(rename);

@@ -106,6 +106,8 @@ final class OutputOwnership {
   }
 
   /// Returns a name's path relative to the closest ancestor folder that it shares with the inputs.
+  /// If the input folder is `study/in/`, then `study/old/a.csv` gives `old/a.csv`. A name in
+  /// another bucket is returned whole, including the bucket.
   String pathOutside(KeyScope name) {
     return scope.input().withAncestors().stream()
         .filter(folder -> folder.covers(name))
@@ -156,6 +158,8 @@ final class OutputOwnership {
     }
     List<StoredVersion> ownedOutputs =
         existingOutputs.stream().filter(it -> belongsToInput(it, file)).toList();
+    // Look for a foreign file that is in the way. If this input has no output here yet, any file
+    // is. Otherwise, a foreign file is in the way only if a job would overwrite it.
     return existingOutputs.stream()
         .filter(it -> !ownedOutputs.contains(it) && (ownedOutputs.isEmpty() || wouldBeReplaced(it)))
         .findFirst()
@@ -233,6 +237,10 @@ final class OutputOwnership {
     }
     String label =
         names.program().isPresent() ? scope.path(file.key()) : KeyPaths.name(file.input().value());
+    // The second case has three tests. The output must have been made from an input with this
+    // label, or else have been moved along with this input. If the ledger has a producer for the
+    // file, the program must be the same too. Finally, the original input must either be deleted
+    // (so that `allMatch` sees nothing) or have this file's name.
     return source(output)
         .filter(source -> source.label().equals(label))
         .or(() -> sources.ofMoved(output).filter(source -> isMadeOf(source, file)))

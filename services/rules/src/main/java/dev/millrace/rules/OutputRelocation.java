@@ -109,6 +109,8 @@ final class OutputRelocation {
     return ownership.isInput(moved.to());
   }
 
+  /// Adds one moved input to the batch: the move of its output, and the changes to the ledger
+  /// records for its old and new names.
   private void add(Moved moved) {
     TrackedFile file = moved.file();
     TrackedFile successor = moved.successor();
@@ -125,6 +127,9 @@ final class OutputRelocation {
     boolean outputHasExpectedName =
         !wasInput || file.producer().isEmpty() || moveOutput(file, output, staysInput(moved));
     keys.addAll(List.of(file.key(), successor.key()));
+    // Replace the old name's record with a fresh, queued one, so that the rule checks whether
+    // another file has taken that name. Delete the record instead if the name isn't an input, or if
+    // the record stands for one version (`versionOf`).
     transitions.add(
         new TrackedFileStore.Transition(
             Optional.of(moved.stored()),
@@ -132,6 +137,8 @@ final class OutputRelocation {
                 ? Optional.of(TrackedFile.of(file.key()))
                 : Optional.empty()));
     if (staysInput(moved)) {
+      // The new name's record takes over the output, unless the output couldn't get the expected
+      // name. An existing record for that name is kept if it has a running job or an output.
       Optional<TrackedFile> existingRecord = trackedFiles.file(successor.key());
       TrackedFile next =
           outputHasExpectedName && file.producer().isPresent()
@@ -188,6 +195,7 @@ final class OutputRelocation {
       // the rule itself has been moved along with its folder in the meantime. The files then
       // haven't left the rule, and their outputs must not be moved.
       trackedFiles.commit(trackedFiles.progress());
+      // If the batch fails, move the outputs one by one, so that one can't hold up the others.
       if (!tryToMove(List.copyOf(renames)) && renames.size() > 1) {
         renames.forEach(one -> tryToMove(List.of(one)));
       }

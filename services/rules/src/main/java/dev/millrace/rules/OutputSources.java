@@ -31,6 +31,10 @@ final class OutputSources {
   /// @param input the main input, under the name that it had when the job ran
   record OutputSource(Program program, String output, String label, ObjectRef input) {}
 
+  /// A job that wrote outputs.
+  ///
+  /// @param groups the inputs of each output, keyed by output path; empty unless the job ran with
+  ///   `--each`, which produces one output per input
   private record Producer(JobSpec spec, Map<String, InputGroup> groups) {}
 
   private final RuleParts parts;
@@ -90,6 +94,8 @@ final class OutputSources {
         .findFirst();
   }
 
+  /// Follows a version's moves backwards to the name under which it was first stored. The loop ends
+  /// when a name repeats, which includes the case that no move led to the name.
   private KeyScope originalName(StoredVersion file) {
     KeyScope name = KeyScope.of(file.bucket(), file.key());
     for (Set<KeyScope> seen = new HashSet<>(); seen.add(name); ) {
@@ -130,6 +136,7 @@ final class OutputSources {
     return existing(last);
   }
 
+  /// Returns the copy that the latest rename of this version created, if there was such a rename.
   private Optional<ObjectRef> renamed(ObjectRef ref) {
     return MoveRecord.movesFrom(parts.catalog()::query, KeyScope.of(ref.bucket(), ref.key()))
         .filter(

@@ -21,6 +21,7 @@ record ProgramVersions(RuleParts parts) {
   /// Returns the program digest that a new job of this rule would record in its provenance, or
   /// empty if the rule runs another kind of program.
   Optional<Sha256> currentDigest(StoredRule rule) {
+    // A rule without a job request is an analysis rule.
     if (rule.job().isPresent() && !rule.isQuery()) {
       return Optional.empty();
     }
@@ -34,6 +35,9 @@ record ProgramVersions(RuleParts parts) {
   }
 
   /// Whether an output was computed by another version of the rule's program, or by an unknown one.
+  /// Always false while an upgrade is unfinished.
+  ///
+  /// @param producer the job that computed the output
   boolean isOutdated(StoredRule rule, Optional<JobId> producer) {
     Optional<Sha256> current = currentDigest(rule);
     return current.isPresent()

@@ -40,6 +40,8 @@ record Recomputation(
     return trackedFiles.progress().recomputing().isPresent() || newDigest().isPresent();
   }
 
+  /// Returns the digest that identifies the program's version, if it differs from the one that the
+  /// rule has recorded and the upgrade is finished.
   private Optional<String> newDigest() {
     var versions = new ProgramVersions(parts);
     Optional<String> digest = versions.currentDigest(rule).map(Sha256::toString);
@@ -58,6 +60,7 @@ record Recomputation(
     if (next.outcomes() == 0) {
       trackedFiles.commit(next);
     } else if (action instanceof SummaryAction) {
+      // The rule's only output is one query over all its files, so there are no files to queue.
       trackedFiles.commit(next.withSummaryOutdated());
     } else {
       if (rule.summarizes()) {
@@ -84,6 +87,8 @@ record Recomputation(
         Math.abs(now - cursor.resumedMillis())
             > PAUSE_INTERVAL_MILLIS
                 + PAUSE_INTERVAL_MILLIS_PER_FILE * progress.count(TrackedFile.State.DONE);
+    // Pause by queueing nothing. The rule then becomes idle and writes `cohort.csv`, after which
+    // `isDue` is false and recomputing resumes.
     if (pauseDue && new SummaryWriter(parts, rule).isDue(progress)) {
       return;
     }
@@ -96,6 +101,8 @@ record Recomputation(
         i++) {
       TrackedFile file = files.next();
       after = file.key().value();
+      // Judge the file by its running job if it has one. Otherwise use the job that produced its
+      // output, or failing that, its last job.
       if (new ProgramVersions(parts)
           .isOutdated(rule, file.inJob() ? file.job() : file.producer().or(file::job))) {
         outdated.add(new TrackedFileStore.Transition(file, file.afterChange()));

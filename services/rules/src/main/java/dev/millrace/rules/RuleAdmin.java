@@ -73,6 +73,7 @@ public final class RuleAdmin {
     handlers.add(
         RuleOperations.GET_RULE,
         (caller, name) -> views.details(caller, find(caller, name).value()));
+    // The flag in `rule.with` says whether the rule is paused.
     handlers.add(
         RuleOperations.PAUSE_RULE,
         (caller, name) ->
@@ -164,12 +165,17 @@ public final class RuleAdmin {
     return new OrphanedOutputs(parts, rule, parts.trackedFiles(rule), parts.action(rule, caller));
   }
 
+  /// Lists the rules that the caller manages in full. Any other rule is listed as a short summary,
+  /// provided that the caller may read a folder that concerns it.
   private RuleList list(Caller caller, RuleFilter filter) {
     List<RuleStatus> managedRules = new ArrayList<>();
     List<OtherRule> others = new ArrayList<>();
     for (StoredRule rule : parts.rules().toList()) {
       KeyScope input = rule.scope().input();
       KeyScope output = rule.scope().output();
+      // Without a filter, both of the rule's folders concern it. A filter's folder (`bucket/path/`)
+      // concerns the rule if it is inside the input folder or is exactly the output folder.
+      // Otherwise the list is empty, and the rule is left out.
       List<KeyScope> folders =
           filter
               .folder()
@@ -189,6 +195,11 @@ public final class RuleAdmin {
     return new RuleList(managedRules, others);
   }
 
+  /// Changes a rule's record, and clears the problem that was recorded for the rule.
+  ///
+  /// @param action the action to record in the audit log
+  /// @param rescan whether the rule must recheck all its files. It also does so if the change binds
+  ///   it to other bucket ids, because a bucket was deleted and created again
   private RuleStatus change(
       Caller caller,
       RuleName name,
@@ -225,6 +236,7 @@ public final class RuleAdmin {
   private void remove(Caller caller, RuleName name) {
     StoredRule rule = find(caller, name).value();
     rule.buckets().forEach(bucket -> parts.feed(bucket).unsubscribe(rule.feedSubscriberName()));
+    // This leaves the rule as it is, but writes the audit entry and rewrites the progress record.
     var _ = change(caller, name, "remove-rule", same -> same, false);
     parts.cancelJobs(rule, _ -> true);
 

@@ -70,6 +70,8 @@ record RuleDefinitions(RuleParts parts) {
           definition,
           "a summary reads all current files: omit --quiet-time, --each-version and --prune");
     }
+    // Newer features need the data format of the release that added them. Rule options and queries
+    // share the format that is named `MOVES`.
     if (definition.options().isPresent() || query.isPresent()) {
       parts.records().requireFormat(FeatureFormat.MOVES);
     }
@@ -105,8 +107,9 @@ record RuleDefinitions(RuleParts parts) {
     }
   }
 
-  /// Returns the record changes to commit with a new definition. They fail if another definition is
-  /// committed first.
+  /// Returns the record changes to commit with a new definition. They subscribe the rule to the
+  /// change feeds of its buckets. They fail if another definition is committed first, because the
+  /// check for conflicts would then be out of date.
   ///
   /// @throws MillraceException if the rule conflicts with other rules
   List<RecordChange> changesToAdmit(StoredRule rule) {

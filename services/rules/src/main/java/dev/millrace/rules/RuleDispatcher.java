@@ -58,6 +58,8 @@ record RuleDispatcher(
         Optional<JobInfo> job =
             unlessMissing(
                 () -> parts.guard().jobs(owner).await(batch.job(), 0, Duration.ZERO).job());
+        // If the job's record no longer exists, its outcome is unknown, so queue its files again.
+        // The argument of `queued` is the file's number of setbacks.
         if (job.isEmpty()) {
           recordOutcomes(batch.job(), trackedFiles.files(batch.job()), file -> file.queued(0));
         } else if (job.get().state().ended()) {
@@ -103,6 +105,8 @@ record RuleDispatcher(
         : file.queued(file.setbacks() + 1);
   }
 
+  /// Stores the outcome of each of a job's files, and removes the job from the rule's progress. A
+  /// file that changed during the job (`OUTDATED`), or is no longer an input, is queued instead.
   private void recordOutcomes(
       JobId job, List<TrackedFile> files, UnaryOperator<TrackedFile> outcome) {
     trackedFiles.apply(
@@ -172,12 +176,16 @@ record RuleDispatcher(
         .findFirst();
   }
 
-  /// Starts jobs until no files are queued or the limit on concurrent jobs is reached.
+  /// Starts jobs until no files are queued or the limit on concurrent jobs is reached. Jobs that
+  /// were recorded but never submitted come first. Then each round takes a batch of queued files,
+  /// has [RulePlanner] examine them, and starts jobs for those that need one.
   void dispatch() {
     for (RuleProgress.Batch batch : trackedFiles.progress().jobs()) {
       if (!batch.submitted()) {
         action.requireRunnable();
-        trackedFiles.commit(trackedFiles.progress()); // Fences off a process still adding files.
+        // Another process may still be adding files to this job. Rewriting the progress record
+        // makes its next commit fail.
+        trackedFiles.commit(trackedFiles.progress());
         submit(batch.job(), trackedFiles.files(batch.job()));
       }
     }
@@ -196,11 +204,14 @@ record RuleDispatcher(
       List<Plan> plans = new RulePlanner(parts, rule, trackedFiles, action, ownership).plan(next);
       List<TrackedFile> moved =
           plans.stream().filter(plan -> plan.finding() == Finding.MOVED).map(Plan::queued).toList();
+      // Following a move changes the files' records, so discard the plans and start a new round.
       if (!moved.isEmpty()) {
         var _ = new OutputRelocation(parts, action, ownership, owner).followMoves(moved);
         continue;
       }
       recordQuietPeriods(plans);
+      // With `--prune`, delete the outputs of deleted inputs. An input that `mv` has renamed to
+      // somewhere outside the rule only appears deleted, and keeps its output.
       if (rule.options().prune()) {
         plans.stream()
             .filter(
@@ -283,6 +294,9 @@ record RuleDispatcher(
             .toList());
   }
 
+  /// Returns the next batch of queued files. They all have as many setbacks as the first queued
+  /// file, and that number limits the batch: with at most 1,000 files per job, the limit is 100
+  /// after one setback and 10 after two.
   private List<TrackedFile> nextFiles() {
     int setbacks = trackedFiles.firstQueued().map(TrackedFile::setbacks).orElse(0);
     long maxFiles =
@@ -320,6 +334,8 @@ record RuleDispatcher(
       if (isTransient(e)) {
         throw e;
       }
+      // If no job at all could run, this throws and blocks the rule. Otherwise the files are the
+      // cause, and each gets a setback.
       action.requireRunnable();
       recordOutcomes(job, files, file -> setBack(file, files.size(), ErrorMessage.of(e)));
       return;

@@ -57,6 +57,8 @@ public final class RuleMoves implements MoveParticipant {
       } else if (hasResults(rule)) {
         effects.addAll(effectsOnResults(move, rule));
       }
+      // A rule can also depend on stored files other than its inputs: `--with` files, an
+      // environment archive, or a template's script. These references don't follow a move.
       if (rule.job().stream()
           .flatMap(job -> job.program().settings().with().stream())
           .anyMatch(
@@ -136,6 +138,8 @@ public final class RuleMoves implements MoveParticipant {
         .flatMap(rule -> new OutputMoves(parts, rule, move).outputsToMove());
   }
 
+  /// Predicts the output moves that rules will make afterwards. A rule that follows its whole input
+  /// folder makes none, because the relative paths of its inputs stay the same.
   @Override
   public Stream<Move> triggeredMoves(Move move) {
     return parts
@@ -199,6 +203,8 @@ public final class RuleMoves implements MoveParticipant {
       if (parts.versions().currentVersions(to).anyMatch(file -> !file.folderMarker())) {
         return Optional.of("the new folder has other files");
       }
+      // An input folder's name must not contain a wildcard, and an output folder must not be a
+      // whole bucket.
       if (from.equals(scope.input()) ? KeyPattern.isIn(to.path()) : to.path().isEmpty()) {
         return Optional.of("a rule can’t have the new name as its folder");
       }

@@ -35,14 +35,17 @@ import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// The dependencies and common lookups of the classes that run automation rules.
+/// The dependencies and common lookups of the classes that run automation rules. A rule runs a
+/// program on the files in a folder, on behalf of its owner.
 ///
 /// @param records a shared instance, because it caches the cluster's storage format version, which
 ///   costs a write to determine
-/// @param engine the engine, without permission checks
+/// @param engine gives access to files and jobs without permission checks
+/// @param guard gives access to files and jobs as a particular caller, with permission checks
 /// @param accounts returns the current caller for an account id, or empty if the account is
 ///   disabled or removed
-/// @param erasing tests whether an erasure is in progress
+/// @param erasing tests whether an erasure (the permanent removal of files and of the results
+///   derived from them) is in progress
 /// @param mover supplied lazily, because rules are themselves participants in moves
 public record RuleParts(
     Catalog catalog,
@@ -112,6 +115,8 @@ public record RuleParts(
         .filter(other -> !other.id().equals(rule.id()) && scope.sharesOutput(other.scope()));
   }
 
+  /// Returns what the rule does with its files. A rule with a job request runs that program on each
+  /// file, or once over all files if it writes a summary. Any other rule analyses recordings.
   RuleAction action(StoredRule rule, Caller owner) {
     return rule.job()
         .map(job -> new EachAction(this, rule.scope(), owner, job))

@@ -43,6 +43,8 @@ record RulePlanner(
     MOVED,
     /// The file is the result of an analysis, so it isn't an input.
     RESULT,
+    /// The file isn't an input for another reason. For example, the rule doesn't select it, or it
+    /// is another input's companion.
     NO_INPUT
   }
 
@@ -123,6 +125,7 @@ record RulePlanner(
       return new Plan(file, Optional.empty(), Finding.NO_INPUT);
     }
     Optional<StoredVersion> found = parts.versions().find(file.inputRef(scope().bucket()));
+    // If the name no longer has the version that the rule last saw, the file may have been moved.
     if (!found.map(StoredVersion::id).equals(file.version())
         && MovedInputName.of(parts, scope().bucket(), file).isPresent()) {
       return new Plan(file, Optional.empty(), Finding.MOVED);
@@ -209,6 +212,7 @@ record RulePlanner(
   /// Returns whether the next version arrived within the quiet time, which means that this version
   /// was still being written.
   private boolean wasSupersededInQuietTime(StoredVersion version) {
+    // The list is newest first, so the last entry before this version is its direct successor.
     return quietMillis() > 0
         && parts
             .versions()
@@ -234,6 +238,8 @@ record RulePlanner(
             .anyMatch(pattern -> AnalysisResults.isNamed(pattern, key))) {
       return false;
     }
+    // The second case doesn't apply if the result is in an `analyses/` folder below the input
+    // folder, or if the recorded analysis is of a recording in the input folder.
     return action instanceof AnalysisAction
         || ("/" + scope.selection().path(key)).contains("/" + AnalysisResults.FOLDER)
         || new FileAnalyses(parts.catalog())
@@ -243,6 +249,7 @@ record RulePlanner(
             .isPresent();
   }
 
+  /// Returns the beginning of a file as text, or an empty string if the file doesn't exist.
   private String head(String key) {
     return parts
         .versions()

@@ -98,6 +98,8 @@ record RuleProgress(
     return counts.getOrDefault(WAITING_FOR_QUOTA, 0L) > 0;
   }
 
+  /// Updates the counts for a file's record that is being added (`countChange` is 1) or removed
+  /// (-1). A change of state removes the old record and adds the new one.
   RuleProgress plus(TrackedFile file, int countChange) {
     TrackedFile.State state = file.state();
     Map<String, Long> next = new TreeMap<>(counts);

@@ -102,6 +102,8 @@ public record RuleRecords(Records records) {
   private void addAlerts(StoredRule rule, RuleProgress progress, Map<String, String> alerts) {
     String key = "rule/" + rule.name();
     String hint = ": see 'millrace rules show " + rule.name() + "'";
+    // The rule's own alert says why it is blocked, or else why its summary couldn't be written. If
+    // the summary is a query result (`summaryName`), the alert leaves out the error message.
     Optional<String> problem =
         progress
             .problem()
@@ -152,13 +154,15 @@ public record RuleRecords(Records records) {
         .flatMap(ref -> ref.version().stream());
   }
 
-  /// Deletes the rules' records about erased files.
+  /// Deletes the rules' records about erased files. An input is queued again if one of its
+  /// companions (the files that are processed together with it) was erased.
   public void forget(BucketName bucket, Predicate<ObjectKey> erased, IdSource ids) {
     for (StoredRule rule : rules().filter(it -> it.buckets().contains(bucket)).toList()) {
       Records.retry(() -> {
         var trackedFiles = new TrackedFileStore(records, rule, ids);
         // Mark the summary as out of date. An erased recording that was moved out of the rule's
-        // folder is no longer tracked, but still has a row in the summary.
+        // folder is no longer tracked, but still has a row in the summary. Also reset the position
+        // of any recomputation, because that could be the name of an erased file.
         RuleProgress progress =
             trackedFiles
                 .progress()

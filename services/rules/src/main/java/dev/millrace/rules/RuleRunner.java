@@ -54,6 +54,8 @@ public final class RuleRunner {
     steps(rule).forEach((subject, step) -> duties.runOnce(Duty.RULES, subject, step));
   }
 
+  /// Returns a rule's background steps, keyed by the name under which they appear in messages. The
+  /// second step writes the summary files, such as `cohort.csv`, if the rule has any.
   private Map<String, Runnable> steps(StoredRule rule) {
     Map<String, Runnable> steps = new LinkedHashMap<>();
     steps.put("rule " + rule.name(), () -> runUnlessErasingOrMoving(rule, () -> step(rule)));
@@ -90,6 +92,8 @@ public final class RuleRunner {
     try {
       problem = work(rule, trackedFiles);
     } catch (MillraceException e) {
+      // These errors end only this step: for example, another process has committed first. Any
+      // other error is recorded as the rule's problem.
       if (e.code() == ErrorCode.PRECONDITION_FAILED
           || e.code() == ErrorCode.INTERRUPTED
           || e.code() == ErrorCode.BUSY) {
@@ -139,6 +143,7 @@ public final class RuleRunner {
       return Optional.empty();
     }
     recomputation.advance();
+    // Neighbours are the other rules that share this rule's output folder.
     if (trackedFiles.progress().busy() && !ownership.neighbours().isEmpty()) {
       synchronized (sharedOutputLock) {
         dispatcher.dispatch();

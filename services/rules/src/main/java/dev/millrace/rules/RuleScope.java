@@ -77,7 +77,9 @@ record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
     return output.covers(other.output) || other.output.covers(output);
   }
 
-  /// Returns whether any file in `folder` could be an input of this rule.
+  /// Returns whether any file in `folder` could be an input of this rule. That is so if `folder` is
+  /// or contains the input folder. It is also so for a subfolder, unless the rule's pattern selects
+  /// only files directly in the input folder, as `in/*.csv` does.
   boolean mayRead(KeyScope folder) {
     return folder.covers(input())
         || (bucket.equals(folder.bucket())
@@ -85,9 +87,13 @@ record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
             && !selection.withinFolder());
   }
 
-  /// Returns whether two rules are likely to write files with the same names. Two rules that run
-  /// programs may share an output folder if they select different files from the same input folder,
-  /// such as `*.csv` and `*.txt`.
+  /// Returns whether two rules are likely to write files with the same names. That is assumed if
+  /// they have the same output folder, except in these cases:
+  ///
+  /// - One rule runs a program (it has a `job`), and the other analyses recordings.
+  /// - Both run programs, and select different files from the same input folder, such as `*.csv`
+  ///   and `*.txt`.
+  /// - Either rule writes only one summary file, which is named after the rule.
   static boolean collide(RuleDefinition one, RuleDefinition other) {
     boolean dividedInputs =
         one.job().isPresent()

@@ -37,6 +37,8 @@ record RuleViews(RuleParts parts) {
     var summaryWriter = new SummaryWriter(parts, rule);
     RuleScope scope = rule.scope();
     Optional<ErrorMessage> problem = progress.error().or(() -> summaryWriter.quotaError(progress));
+    // A user error in this block, such as a missing permission, means that the rule is blocked.
+    // Otherwise the rule is also behind if its scripts or its built-in program have changed.
     Predicate<ObjectKey> isInput = scope::selects;
     try {
       RuleAction action = parts.action(rule, parts.owner(rule));
@@ -115,6 +117,8 @@ record RuleViews(RuleParts parts) {
         feed.cursor(rule.feedSubscriberName()).map(Row::value).orElse(0L), Limits.PAGE_ENTRIES);
   }
 
+  /// Whether a bucket's change feed may have unread changes that concern the rule. Only one page is
+  /// examined, so this is also true if entries were dropped unread or more pages follow.
   private boolean isBehind(StoredRule rule, BucketName bucket) {
     Feed.Batch unread = unreadChanges(rule, bucket);
     RuleScope scope = rule.scope();

@@ -91,7 +91,8 @@ record StoredRule(
     return job().filter(job -> job.program().isQuery()).isPresent();
   }
 
-  /// Returns whether the rule maintains a summary file that covers all its inputs.
+  /// Returns whether the rule maintains a summary file that covers all its inputs. An analysis rule
+  /// (one with a template) always does, in `cohort.csv`.
   boolean summarizes() {
     return definition.template().isPresent() || summaryName().isPresent();
   }

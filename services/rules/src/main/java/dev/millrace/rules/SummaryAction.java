@@ -149,6 +149,7 @@ record SummaryAction(EachAction each) implements RuleAction {
     boolean outdated =
         new ProgramVersions(each.parts())
             .isOutdated(rule, existingSummary.flatMap(it -> it.stored().producer()));
+    // Run the query, unless the stored summary is up to date.
     if (!inputs.isEmpty()
         && producingJob
             .filter(it -> it.program().equals(program) && it.inputs().equals(inputs) && !outdated)
@@ -188,6 +189,8 @@ record SummaryAction(EachAction each) implements RuleAction {
           String key = file.key().value();
           DeltaTables.State state = states.getOrDefault(key, DeltaTables.State.LIVE);
           return switch (state) {
+            // `each.isInput` rejects a table's internal files, but the query needs them if it is
+            // to apply that table's log.
             case LIVE ->
                 each.isInput(file.key()) || tablesWithLogs.stream().anyMatch(key::startsWith);
             case ABSENT -> false;
@@ -198,6 +201,8 @@ record SummaryAction(EachAction each) implements RuleAction {
         .toList();
   }
 
+  /// Runs the summary's job and waits for it. The job is cancelled if the rule is changed or
+  /// removed, or if an erasure begins.
   private void run(StoredRule rule, JobRequest request) {
     Jobs jobs = each.parts().guard().jobs(each.owner());
     var progress = jobs.submit(request);

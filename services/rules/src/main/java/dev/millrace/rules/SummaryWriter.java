@@ -115,6 +115,8 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
     parts.records().change(KIND.put(rule.id(), written));
   }
 
+  /// Writes `cohort.csv` and `report.json` for an analysis rule. They cover the tracked recordings,
+  /// and also recordings that were moved out of the rule's folder after they were analysed.
   private void write(TrackedFileStore trackedFiles, AnalysisAction action) {
     List<OrphanedOutputs.MovedRecording> moved =
         new OrphanedOutputs(parts, rule, trackedFiles, action)
@@ -150,6 +152,8 @@ record SummaryWriter(RuleParts parts, StoredRule rule) {
     }
   }
 
+  /// Adds a row for a recording that is done or has failed. A recording that has changed, and is
+  /// waiting until it stops growing (`quietMillis`), keeps its earlier result, marked as outdated.
   private static void add(
       TrackedFile file, AnalysisAction action, CohortTable table, Totals.Sum sum) {
     String name = file.output().isEmpty() ? action.scope().path(file.key()) : file.output();

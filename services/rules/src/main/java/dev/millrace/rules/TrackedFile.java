@@ -28,12 +28,16 @@ import java.util.function.Consumer;
 /// - If the file changes while its job is running, it becomes `OUTDATED`. It is queued again when
 ///   the job has ended.
 ///
-/// @param key the key that determines the output's name. If each version has its own output, it
-///   includes the version's timestamp
+/// Normally a record stands for a file, whatever its current version. A rule with `--each-version`
+/// instead has one record and one output for each version. In such a record, `key` is the file's
+/// key with the version's timestamp added, and `versionOf` is the real key.
+///
+/// @param key the key that identifies this record and determines the output's name
 /// @param companions the other files that are processed together with this one, including missing
 ///   ones
 /// @param output the path of an analysis result, relative to the rule's output folder; empty until
 ///   it is known
+/// @param job the job that is processing the file or last did so; cleared when the file is queued
 /// @param reason why the file is `INCOMPLETE` or `FAILED`
 /// @param setbacks how many of its jobs have failed without identifying an input as the cause
 /// @param version the version that the rule last saw, used to detect moves
@@ -112,7 +116,7 @@ record TrackedFile(
     return versionOf.orElse(key);
   }
 
-  /// Returns the reference that a job reads.
+  /// Returns the reference that a job reads. It names a version only if the record stands for one.
   ObjectRef inputRef(BucketName bucket) {
     return new ObjectRef(bucket, input(), versionOf.flatMap(_ -> version));
   }

@@ -195,6 +195,8 @@ final class TrackedFileStore {
     commit(next, List.of());
   }
 
+  /// Replaces the rule's progress record, atomically with other changes. The record is then read
+  /// back to learn its new revision. If another instance has already overwritten it, this fails.
   void commit(RuleProgress next, List<RecordChange> together) {
     records.change(
         Stream.concat(

@@ -107,8 +107,9 @@ public final class AccountShares {
     return files;
   }
 
-  /// Finds the single other account that has this full name. Files are never shared on a guess, so
-  /// a partial name produces only suggestions.
+  /// Finds the single other account that has this full name, with its words in any order. Returns
+  /// empty if no name is even similar. Files are never shared on a guess, so a partial or ambiguous
+  /// name fails with an error that suggests accounts.
   private Optional<Caller> byFullName(Caller caller, String typed) {
     var query = new NameQuery(typed);
     List<LinkOperations.Colleague> similar =
@@ -190,6 +191,8 @@ public final class AccountShares {
           "account '%s': it has %s shares: revoke some, or ask your administrator to grant it permissions"
               .formatted(recipient.name(), MAX_RECEIVED));
     }
+    // The link pins no version, never expires (a lifetime of 0), and has no download limit or
+    // password.
     Link created =
         links.create(
             caller,

@@ -27,12 +27,13 @@ import java.util.stream.Stream;
 /// folder, and routes each requested path to the member that contains it. Not thread-safe.
 final class BundleAccess implements PublicLinks.OpenLink {
   /// The members, keyed by their paths within the bundle, such as `notes.txt` or `mouse-1/scans/`.
-  /// If a path is already taken by another member or by a virtual folder, a number is added to it.
-  /// No member is therefore inside another.
+  /// If a path is already taken by another member or by a folder in [#parents], a number is added
+  /// to it. No member is therefore inside another.
   private final NavigableMap<String, LinkAccess> members = new TreeMap<>();
 
-  /// The paths of the virtual folders that contain members. Listing one shows only members, even if
-  /// the real folder contains other files.
+  /// The paths of the virtual folders that contain members: the root, which is the empty string,
+  /// and `mouse-1/` for the member `mouse-1/scans/`. Listing one shows only members, even if the
+  /// real folder contains other files.
   private final Set<String> parents = new HashSet<>(Set.of(""));
 
   /// An arbitrary member, used for the expiry, download limit and download count, which are the
@@ -100,6 +101,7 @@ final class BundleAccess implements PublicLinks.OpenLink {
               .distinct()
               .limit(LinkAccess.PAGE_ENTRIES)
               .toList();
+      // The last argument says where the next page starts. It is present only if this page is full.
       return new Listing(
           names.stream().filter(it -> it.endsWith("/")).toList(),
           names.stream().filter(it -> !it.endsWith("/")).map(this::stat).toList(),

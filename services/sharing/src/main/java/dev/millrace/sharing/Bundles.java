@@ -52,6 +52,8 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
                     request.limit(),
                     request.password()))
             .toList();
+    // This unsaved link is the template for the head and all members, so they share one token. A
+    // member's id is the head's id plus a number.
     StoredLink first = links.draft(caller, items.getFirst(), Optional.empty(), Optional.empty());
     String id = first.secret().id();
     List<List<RecordChange>> members = new ArrayList<>();
@@ -74,6 +76,8 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
     members.stream()
         .gather(Gatherers.windowFixed(MEMBERS_PER_COMMIT))
         .forEach(some -> records.change(some.stream().flatMap(List::stream).toList()));
+    // The head points to no file. As a placeholder, its target is an empty path in the bucket of
+    // the first item.
     Target any = first.target();
     StoredLink head =
         first
@@ -90,6 +94,8 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
     return links.view(caller, new Row<>(id, 0, head));
   }
 
+  /// If two targets have the same name, shows all targets with their paths below their common
+  /// parent: `lab/m1/w.csv` and `lab/m2/w.csv` become `m1/w.csv` and `m2/w.csv`.
   private List<Target> withDistinguishingFolders(List<Target> targets) {
     List<String> names =
         KeyPaths.distinctNames(targets.stream().map(it -> it.scope().toString()).toList());

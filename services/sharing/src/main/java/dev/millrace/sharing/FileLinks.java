@@ -188,6 +188,8 @@ public final class FileLinks {
   boolean isDeleted(StoredLink link) {
     Target target = link.target();
 
+    // A link has nothing to serve if its name has no current file, or if it is suspended. A link
+    // pinned to an older version also has nothing if the file was deleted in between.
     Optional<Listed> current = versions.currentVersions(target.scope()).findFirst();
     if (current.isEmpty() || target.suspendedOver().isPresent()) {
       return true;
@@ -270,7 +272,7 @@ public final class FileLinks {
   ///
   /// A deleted file can be moved too, in which case `key.live()` is false. The link is then
   /// suspended, unless it has a pinned version, because it could otherwise serve a different file
-  /// that has the new name.
+  /// that has the new name. If the move copied a pinned version, the link is pinned to the copy.
   List<RecordChange> changesForMove(FileLink link, MovedKey key) {
     Optional<Row<StoredLink>> row = records.get(StoredLink.KIND, link.id());
     if (row.isEmpty()) {

@@ -30,6 +30,8 @@ import java.util.stream.Stream;
 final class PolicyFindings {
   private PolicyFindings() {}
 
+  /// Returns one finding for each principal of each `Allow` statement that affects the target. A
+  /// principal is an account id, or `*` for any caller. Ids of unknown accounts are skipped.
   static List<AccessFinding> allowed(BucketFindings.Scope scope) {
     List<AccessFinding> found = new ArrayList<>();
     for (Policy.Statement statement : scope.rules().policy().statements()) {
@@ -47,6 +49,8 @@ final class PolicyFindings {
       BucketFindings.Scope scope, Policy.Statement statement, String principal) {
     BucketName bucket = scope.reviewTarget().bucket();
     boolean isWildcard = principal.equals("*");
+    // The principal `*` means everyone, unless an `aws:username` condition limits it to certain
+    // accounts.
     boolean open = isWildcard && statement.admitsUnlistedCallers();
     String who =
         scope
@@ -66,6 +70,8 @@ final class PolicyFindings {
                 ? scope.suspensionReason(
                     block -> block.restrictPublicBuckets() && statement.isPublic())
                 : Optional.empty());
+    // The second argument tests whether the finding concerns an account. The third revokes the
+    // access, by removing the principal from this statement of the stored policy.
     return new AccessFinding(
         entry,
         name -> isWildcard || name.equals(who),
@@ -83,6 +89,11 @@ final class PolicyFindings {
                                         bucket, it, describe(statement), principal))))));
   }
 
+  /// Describes each `Deny` statement that affects the target. A statement that can never match any
+  /// request is described too, together with the reason.
+  ///
+  /// @param accounts the account names, keyed by id
+  /// @param wildcardLabel the text to show for the principal `*`, such as "everyone"
   static List<String> describeDenials(
       ReviewTarget reviewTarget,
       Policy policy,
@@ -130,6 +141,7 @@ final class PolicyFindings {
     return (choice.negated() ? "all but " : "") + String.join(", ", choice.values());
   }
 
+  /// Returns the Millrace permissions that a statement allows or denies at the target.
   static Set<Right> rights(Policy.Statement statement, ReviewTarget reviewTarget) {
     return statement
         .actionsAt(reviewTarget)
@@ -160,8 +172,8 @@ final class PolicyFindings {
     };
   }
 
-  /// Removes a principal from the `Allow` statements that match `described`. Returns empty if no
-  /// statement remains.
+  /// Removes a principal from the `Allow` statements for which [#describe] returns `described`. A
+  /// statement that loses its last principal is dropped. Returns empty if no statement remains.
   private static Optional<BucketAccess.Policy> withoutPrincipal(
       BucketName bucket, BucketAccess.Policy policy, String described, String principal) {
     List<Policy.Statement> statements = AccessRules.parse(bucket, policy).statements();

@@ -26,7 +26,8 @@ record PolicyGrants(Policy policy) {
           S3Action.DELETE_OBJECT);
 
   /// Returns the grants that the `Allow` statements give in a bucket. A statement with
-  /// `NotResource` gives none, because a grant can't exclude a folder.
+  /// `NotResource` gives none, because a grant can't exclude a folder. For example, allowing
+  /// `s3:PutObject` on `lab/a/*` gives a write grant on the folder `a/` in the bucket `lab`.
   Stream<Grant> allowed(BucketName bucket) {
     Map<String, Set<Right>> rights = new TreeMap<>();
     for (Policy.Statement statement : policy.statements()) {
@@ -69,6 +70,9 @@ record PolicyGrants(Policy policy) {
             it -> it.conditions().stream().allMatch(condition -> holdsWithin(condition, folder)));
   }
 
+  /// Whether a condition certainly holds for every listing inside the folder. The only kind that
+  /// counts is a `StringLike` test of `s3:prefix` with a pattern that covers the whole folder, such
+  /// as `a/*` for the folder `a/`.
   private static boolean holdsWithin(Condition condition, String folder) {
     return condition.key().equals("s3:prefix")
         && condition.operator().equals("StringLike")

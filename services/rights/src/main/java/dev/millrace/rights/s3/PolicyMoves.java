@@ -40,9 +40,10 @@ import java.util.stream.Stream;
 /// `lab/b/*`. Before the move, `plan` warns about the other policies and ACLs that will treat the
 /// files differently afterwards. Thread-safe.
 ///
-/// `blockingReason` lists the cases in which a pattern is not rewritten. They are the cases in
-/// which an account's grant doesn't move either, and those in which the policy can't express the
-/// new name.
+/// Sometimes a pattern must keep the old name, for example if the destination already contains
+/// other files, or is in another bucket. `blockingReason` lists the cases. They are the same as for
+/// an account's grant (a Millrace permission on a path), plus those in which the policy can't
+/// express the new name.
 ///
 /// A pattern that allows access is replaced when the move begins. A pattern that restricts access
 /// covers both the old and the new name until the last file has moved.
@@ -71,6 +72,8 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
   /// @param moved the pattern, rewritten for the new name
   private record Exact(KeyScope from, KeyScope to, String moved) {}
 
+  /// Reports the effects on bucket policies, on the ACL of a bucket that files enter or leave, and
+  /// on the policies attached to accounts. Only bucket policies are ever rewritten.
   @Override
   public List<Effect> plan(Move move) {
     Set<Effect> effects = new LinkedHashSet<>();
@@ -162,11 +165,15 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
   private static boolean differs(String pattern, Renamed rename) {
     String common =
         KeyPaths.commonParent(Stream.of(rename.from().toString(), rename.to().toString()));
+    // A pattern that covers a folder containing both names matches before and after the move, as
+    // `lab/*` does when `lab/a/` moves to `lab/b/`.
     if (pattern.endsWith("*") && Wildcards.match(pattern.replace(Policy.USER_NAME, "*"), common)) {
       return false;
     }
     boolean before = reaches(pattern, rename.from());
     boolean after = reaches(pattern, rename.to());
+    // For a folder, or a pattern with the user name variable, matches on both sides may involve
+    // different files or users. A match on either side therefore counts as a difference.
     return (rename.from().folder() || pattern.contains(Policy.USER_NAME))
         ? before || after
         : before != after;
@@ -180,7 +187,7 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
 
   /// Returns the rewritten pattern if `value` spells out a name that is being moved. That name is
   /// the whole key if the pattern has no wildcard, and otherwise the folder in which the first
-  /// wildcard occurs.
+  /// wildcard occurs: for the pattern `a/b/c*.csv`, it is `a/b/`.
   private static Optional<Exact> matchMovedName(
       Move move, BucketName bucket, Patterns patterns, String value) {
     if (!value.startsWith(patterns.head())) {
@@ -243,6 +250,8 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
         });
   }
 
+  /// Removes each restricting pattern for an old name, provided that [#begin] added the pattern for
+  /// the new name and no files remain under the old one.
   @Override
   public void finish(Move move) {
     rewrite(
@@ -314,6 +323,9 @@ public record PolicyMoves(Catalog catalog, AccessRules rules, Accounts accounts,
     for (int i = 0; i < nodes.size(); i++) {
       Policy.Statement statement = statements.get(i);
       boolean negated = statement.resources().negated();
+      // The last argument is `restricts`. It is true for a plain list in a `Deny`, and for a
+      // negated list in an `Allow`. The same goes for the conditions below, where an operator such
+      // as `StringNotLike` negates the list.
       all.add(
           new Patterns(
               statement,

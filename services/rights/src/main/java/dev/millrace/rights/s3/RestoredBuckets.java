@@ -44,6 +44,7 @@ public final class RestoredBuckets {
     records.all(AccessRules.KIND, "").forEach(row -> remainingRecords.put(row.key(), row.value()));
     for (Bucket bucket : CatalogQuery.ListBuckets.all(restored::query).toList()) {
       String name = bucket.name().value();
+      // A record with another bucket id was left by a deleted bucket of the same name.
       AccessRules.Stored before =
           Optional.ofNullable(remainingRecords.remove(name))
               .filter(it -> it.bucketId() == bucket.id())
@@ -51,6 +52,8 @@ public final class RestoredBuckets {
       BucketAccess restricted =
           withoutGrantedAccess(before.access(), withPublicFiles.contains(bucket.name()));
       if (!restricted.equals(before.access())) {
+        // This stores the restricted rules, and remembers the earlier ones so that they can be
+        // re-enabled.
         new Suspensions(restored)
             .suspend(
                 AccessRules.KIND,
@@ -74,6 +77,7 @@ public final class RestoredBuckets {
                 access.acl().grantsToOthers() ? Acl.ofOwner(access.acl().owner()) : access.acl());
     var block =
         access.block().orElse(new BucketAccess.PublicAccessBlock(false, false, false, false));
+    // The `true` sets `ignorePublicAcls`.
     return hasPublicFiles
         ? restricted.withBlock(
             Optional.of(
@@ -102,6 +106,8 @@ public final class RestoredBuckets {
   }
 
   private static Set<BucketName> bucketsWithPublicFiles(Catalog catalog) {
+    // Despite its name, this query lists all versions. An ACL is public if it grants access to a
+    // group, such as all users.
     return Page.<StoredVersion>stream(
             last -> catalog.query(CatalogQuery.VersionsToRewrap.ofAnyKey(last.map(ObjectRef::of))))
         .filter(it -> Acl.parse(it.stored().details().acl()).filter(Acl::grantsToGroup).isPresent())

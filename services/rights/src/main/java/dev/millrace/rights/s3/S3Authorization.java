@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 final class S3Authorization {
   private static final String EXISTING_TAG = "s3:existingobjecttag/";
 
-  /// The actions that manage a bucket policy. That policy can't deny them to the bucket's owners,
+  /// The actions that manage a bucket policy. The policy can't deny them to the bucket's owners,
   /// so that they can't lock themselves out.
   private static final Set<S3Action> BUCKET_POLICY_ACTIONS =
       EnumSet.of(
@@ -115,7 +115,8 @@ final class S3Authorization {
 
   /// Whether the attempt is within the limit of the caller's access key. The limit has already been
   /// applied to the caller's own permissions, so this check is needed only for access that comes
-  /// from a policy or an ACL.
+  /// from a policy or an ACL. A limited key can never use such access to create or configure a
+  /// bucket, to share, or for any other action that needs ownership.
   private boolean withinKeyLimit() {
     return caller
         .limit()
@@ -131,6 +132,9 @@ final class S3Authorization {
         .orElse(true);
   }
 
+  /// Whether an `Allow` in the bucket policy applies. Two settings disable statements that are open
+  /// to everyone. The bucket's `RestrictPublicBuckets` disables those that AWS calls public.
+  /// Turning public access off also disables those that are limited only to certain addresses.
   private boolean allowedByBucketPolicy() {
     boolean restricted = rules.access().blocks(PublicAccessBlock::restrictPublicBuckets);
     return inBucketPolicy(it ->
@@ -229,6 +233,7 @@ final class S3Authorization {
   }
 
   private boolean grants(Acl acl, Acl.Permission permission) {
+    // The last argument says whether the ACL's public grants are in effect.
     return acl.allows(
         caller,
         permission,

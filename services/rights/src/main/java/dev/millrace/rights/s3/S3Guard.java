@@ -108,8 +108,8 @@ public final class S3Guard implements S3Access {
     dialect = gatewayDialect;
   }
 
-  /// Sets a callback that discovers buckets and may create them. It runs before buckets are listed,
-  /// removed or reported missing.
+  /// Sets a callback that creates a bucket for each new subfolder, if the server serves a local
+  /// folder that way. It runs before buckets are listed, removed or reported missing.
   public void findBucketsWith(Runnable step) {
     findBuckets = step;
   }
@@ -442,6 +442,8 @@ public final class S3Guard implements S3Access {
     requireAccount(caller);
     findBuckets.run();
     Caller latest = accounts.latestWithAccessKey(caller);
+    // An account policy can allow buckets in which the caller has no permissions of its own. If
+    // there is such a policy, start from the list of all buckets.
     return access
         .as(accountPolicy(latest).statements().isEmpty() ? latest : Caller.HOME)
         .files()
@@ -451,6 +453,8 @@ public final class S3Guard implements S3Access {
         .toList();
   }
 
+  /// Whether `ListBuckets` shows a bucket to the caller. It does if the caller may perform at least
+  /// one of three actions on it. The bucket's own policy and ACL aren't consulted.
   private boolean isListedFor(
       Caller caller, BucketName bucket, Function<String, List<String>> context) {
     boolean withinLimit = caller.limit().map(it -> it.reaches(bucket)).orElse(true);

@@ -48,11 +48,14 @@ final class S3Permit implements Millrace {
   private final AccessRules rules;
   private final Runnable destroyCheck;
   private final @Nullable S3Permit earlier;
+
+  // All permits of one request share these two sets.
   private final Set<Resolved> resolved;
   private final Set<ObjectRef> uploads;
 
   /// @param backend executes the calls that `attempt` covers
   /// @param destroyCheck throws when the caller may not destroy versions
+  /// @param earlier the permit for the request's previous attempt, or null for the first attempt
   S3Permit(
       Attempt attempt,
       Millrace backend,
@@ -88,7 +91,9 @@ final class S3Permit implements Millrace {
     return require(ref.bucket(), withVersions(anyOf), it -> targets(it, ref));
   }
 
-  /// Like [#requireOnVersion], but also accepts the exact version that a lookup has found.
+  /// Like [#requireOnVersion], but also accepts the exact version that a lookup has found. For
+  /// example, a handler that may read a key's current version looks it up, and may then read that
+  /// version by its id.
   Millrace requireOnResolvedVersion(ObjectRef ref, S3Action... anyOf) {
     return require(
         ref.bucket(),
@@ -134,6 +139,7 @@ final class S3Permit implements Millrace {
     return attempt.key().equals(ref.key().value()) && attempt.version().equals(ref.version());
   }
 
+  /// Adds each action's variant for a named version, such as `GetObjectVersion` for `GetObject`.
   private static S3Action[] withVersions(S3Action[] actions) {
     return Stream.of(actions).flatMap(it -> Stream.of(it, it.onVersion())).toArray(S3Action[]::new);
   }

@@ -51,10 +51,15 @@ public final class UnverifiedResultSearch {
 
   /// The search for the results of one suspended volunteer.
   private static final class Search {
+    // Both maps have one entry for each job that was found to have current files.
     private final Map<JobId, Problem> problems = new LinkedHashMap<>();
     private final Map<JobId, Entry> reportedJobs = new LinkedHashMap<>();
     private final String name;
+
+    /// The last job that `indexOlderJobs` has examined.
     private Optional<JobId> indexedUpTo = Optional.empty();
+
+    /// The last index key that was checked, or empty at the start of a pass through the index.
     private Optional<String> cursor = Optional.empty();
 
     /// Whether the search has seen each job once.
@@ -73,9 +78,11 @@ public final class UnverifiedResultSearch {
   private final Records records;
   private final VolunteerRecords volunteers;
 
+  /// Keyed by volunteer id.
   @GuardedBy("this")
   private final Map<String, Search> searches = new TreeMap<>();
 
+  /// The key after which `deleteRecordsOfRemovedJobs` continues, or empty to start again.
   @GuardedBy("this")
   private Optional<String> sweptUpTo = Optional.empty();
 
@@ -136,6 +143,7 @@ public final class UnverifiedResultSearch {
   /// Adds an alert for each volunteer with such results, based on the last call to [#problems]. An
   /// alert isn't resolved while its search is unfinished.
   ///
+  /// @param others the current alerts from other sources, as messages by alert key
   /// @param before the alerts that were active so far
   public synchronized Map<String, String> addTo(
       Map<String, String> others, Map<String, String> before) {
@@ -162,6 +170,8 @@ public final class UnverifiedResultSearch {
     for (Row<History> row : volunteers.suspensionHistories()) {
       Search search = searches.computeIfAbsent(row.key(), _ -> new Search(row.value().name()));
       if (row.value().indexed() || indexOlderJobs(row, search)) {
+        // Recheck the reported jobs first. Their files may have been replaced or deleted, which
+        // makes room for more reports.
         List.copyOf(search.reportedJobs.entrySet())
             .forEach(entry -> checkJobFiles(search, entry.getKey(), entry.getValue()));
         searchPage(row.key(), search);
@@ -244,6 +254,7 @@ public final class UnverifiedResultSearch {
       search.indexedUpTo = Optional.of(job.id());
     }
     if (page.last()) {
+      // The two flags are `suspended` and `indexed`.
       records.change(
           HISTORIES.put(
               row.key(), new History(history.name(), history.createdMillis(), true, true)));

@@ -111,6 +111,7 @@ public final class VolunteerAdmin {
           audit.entryAsChange(caller, "add-volunteer", name));
       return true;
     });
+    // Quote a URL with an IPv6 address, because a shell would read its brackets as a pattern.
     String url = gateway.url().contains("[") ? "'" + gateway.url() + "'" : gateway.url();
     String command =
         "millrace volunteer %s --token %s%s"
@@ -148,6 +149,8 @@ public final class VolunteerAdmin {
                       "no such volunteer: see 'millrace volunteers ls'"));
       String id = row.value().id();
       Optional<Row<VolunteerReputation>> reputation = records.get(REPUTATIONS, id);
+      // A suspended volunteer keeps its history record, so that the results that it may have
+      // corrupted can still be found.
       records.change(
           TOKENS.delete(row),
           reputation.map(REPUTATIONS::delete).orElse(REPUTATIONS.delete(id)),

@@ -204,8 +204,9 @@ public final class VolunteerRecords implements VolunteerLedger {
     }
   }
 
-  /// Returns the history record of every volunteer that was ever suspended. It first writes the
-  /// record for any suspended volunteer that doesn't have one yet.
+  /// Returns the history record of every volunteer that was ever suspended. A suspension is at
+  /// first recorded only in the reputation, so this method copies any new suspensions to the
+  /// history records. Unlike a reputation, such a record outlives the volunteer's token.
   List<Row<History>> suspensionHistories() {
     Map<VolunteerId, VolunteerReputation> reputations = reputations();
     Map<String, Row<History>> known = historiesMarkedSuspended();
