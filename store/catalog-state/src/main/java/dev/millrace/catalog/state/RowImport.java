@@ -29,7 +29,7 @@ public final class RowImport {
   private final Set<Long> buckets = new HashSet<>();
   private final Set<Long> missingBucketIds = new TreeSet<>();
   private byte[] lastObject = {};
-  private long lastSequence;
+  private long highestSequence;
 
   public RowImport(CatalogTables tables) {
     this.tables = tables;
@@ -61,7 +61,7 @@ public final class RowImport {
   private ObjectVersion index(CatalogRow row, Overlay changes) {
     // No derived row contains the bucket's name, so any name will do.
     ObjectVersion version = row.version(BucketName.CATALOG);
-    lastSequence = Math.max(lastSequence, version.sequence());
+    highestSequence = Math.max(highestSequence, version.sequence());
     if (!buckets.contains(row.bucketId())) {
       missingBucketIds.add(row.bucketId());
     }
@@ -127,7 +127,7 @@ public final class RowImport {
             .ifPresent(record -> raiseCounter(changes, Rows.Counter.REVISION, record.revision()));
       }
     }
-    raiseCounter(changes, Rows.Counter.SEQUENCE, lastSequence);
+    raiseCounter(changes, Rows.Counter.SEQUENCE, highestSequence);
     raiseCounter(changes, Rows.Counter.FORMAT, format);
     raiseCounter(changes, Rows.Counter.TIME, millis);
     write(changes);

@@ -155,8 +155,8 @@ final class StepCommit {
           sources.add(SourceRecords.Source.of(version));
           inputs.add(ObjectRef.of(version));
         });
-    for (ObjectRef image : SourceRecords.furtherFiles(job.spec().program())) {
-      image.version().flatMap(rows::stored).map(SourceRecords.Source::of).ifPresent(sources::add);
+    for (ObjectRef needed : SourceRecords.furtherFiles(job.spec().program())) {
+      needed.version().flatMap(rows::stored).map(SourceRecords.Source::of).ifPresent(sources::add);
     }
     records.add(new CatalogRecord.SourcesRead(job.id(), sources));
     inputs.sort(

@@ -53,7 +53,7 @@ final class FreeSpace {
 
   private final Path folder;
   private final long reserveBytes;
-  private final ReserveFile reserve;
+  private final ReserveFile reserveFile;
   private final LongSupplier unflushedBytes;
   private volatile boolean released;
   private final AtomicLong freeBytes = new AtomicLong(Long.MAX_VALUE);
@@ -70,7 +70,7 @@ final class FreeSpace {
         reserveBytes == CatalogConfig.DEFAULT_FREE_RESERVE
             ? defaultReserveFor(folder)
             : reserveBytes;
-    this.reserve =
+    this.reserveFile =
         new ReserveFile(
             folder.resolve("reserve"), Math.min(RESERVE_FILE_BYTES, this.reserveBytes / 4));
     this.unflushedBytes = unflushedBytes;
@@ -107,15 +107,15 @@ final class FreeSpace {
 
   /// Releases the reserve file if there is too little free space to open the catalog.
   void makeRoomToStart() {
-    if (freeBytes.get() < reserve.wantedBytes()) {
-      release(reserve.wantedBytes());
+    if (freeBytes.get() < reserveFile.wantedBytes()) {
+      release(reserveFile.wantedBytes());
     }
   }
 
   private void release(long bytes) {
     released = true;
     try {
-      reserve.release(bytes);
+      reserveFile.release(bytes);
     } catch (IOException e) {
       throw CatalogFiles.failure(folder, e);
     }
@@ -141,7 +141,7 @@ final class FreeSpace {
 
   private void allocateReserve(long mostBytes) {
     try {
-      reserve.grow(mostBytes);
+      reserveFile.grow(mostBytes);
     } catch (IOException e) {
       // Another program took the space, or the disk is unwritable, so the reserve stays smaller.
       LOG.debug("event=catalog-reserve-short reason=\"{}\"", e.toString());
@@ -151,7 +151,7 @@ final class FreeSpace {
   /// Returns the free space needed by a command that frees space: enough to extend the log, and to
   /// flush the tables when their write buffers are full.
   private long neededToFree() {
-    return Math.min(MAINTENANCE_BYTES, reserve.wantedBytes() / 8 * 3)
+    return Math.min(MAINTENANCE_BYTES, reserveFile.wantedBytes() / 8 * 3)
         + Math.min(unflushedBytes.getAsLong(), reserveBytes / 4);
   }
 
@@ -169,7 +169,7 @@ final class FreeSpace {
   /// Whether there is enough space to reopen a failed log. Releases the reserve file if necessary.
   boolean enoughToStart() {
     makeRoomToStart();
-    return freeBytes.get() >= Math.max(START_BYTES, reserve.wantedBytes() / 4 * 3);
+    return freeBytes.get() >= Math.max(START_BYTES, reserveFile.wantedBytes() / 4 * 3);
   }
 
   /// Whether there is enough space for a checkpoint, which flushes the tables. If RocksDB ran out
@@ -250,7 +250,7 @@ final class FreeSpace {
   private long bytesToLeaveForDeletes(CatalogCommand<?> command) {
     return command instanceof CatalogCommand.ChangeRecords(List<RecordChange> changes)
             && changes.stream().anyMatch(change -> change.value().isPresent())
-        ? reserve.wantedBytes() / 4
+        ? reserveFile.wantedBytes() / 4
         : 0;
   }
 
