@@ -20,6 +20,10 @@ import java.util.Optional;
 final class RecordRows {
   private RecordRows() {}
 
+  /// Checks that each record has the revision that its change expects, where 0 means that it must
+  /// not exist. Nothing is written here: the changes are added to `records`, the list of decided
+  /// effects that the catalog applies afterwards. (A `CatalogRecord` is such an effect, not a
+  /// general record.)
   static Done decide(CatalogView view, List<RecordChange> changes, List<CatalogRecord> records) {
     for (RecordChange change : changes) {
       if (change.expectedRevision().isPresent()) {
@@ -45,7 +49,8 @@ final class RecordRows {
     }
   }
 
-  /// Writes or deletes a record that the catalog itself maintains, without using a new revision.
+  /// Writes or deletes a record that the catalog itself maintains, such as a usage total. Its
+  /// revision is always 1, and the revision counter doesn't advance.
   static void writeWithoutRevision(
       Overlay tables, String kind, String key, Optional<byte[]> value) {
     value.ifPresentOrElse(
@@ -68,6 +73,7 @@ final class RecordRows {
   static Page<StoredRecord> page(CatalogView view, CatalogQuery.ListRecords list) {
     int kindBytes = key(list.kind(), "").length;
     byte[] prefix = key(list.kind(), list.prefix());
+    // Start just after the previous page's last key, but never before the prefix.
     byte[] first =
         list.after()
             .map(after -> Keys.after(key(list.kind(), after)))

@@ -27,6 +27,8 @@ final class RegistryRow {
             Keys.number(row), Bytes.copyOf(row, Long.BYTES, row.length - Long.BYTES));
   }
 
+  /// Checks that the registry still has the revision that the command expects. Nothing is written
+  /// here: the change is added to `records`, which the catalog applies afterwards.
   static Done decide(
       CatalogView view, CatalogCommand.SetRegistry set, List<CatalogRecord> records) {
     read(view).require(set.expectedRevision());

@@ -37,7 +37,8 @@ public final class RowExport {
         row -> snapshotChunks.addAll(RecordApplier.chunks(row.version(BucketName.CATALOG))));
   }
 
-  /// Exports the rows that aren't versions.
+  /// Exports the rows that aren't versions. The cluster registry and the leases are left out of
+  /// `META`, because they describe the current machines.
   public void exportNonVersionRows(Consumer<CatalogRow> sink) {
     for (Table table : Table.values()) {
       if (table != Table.VERSIONS

@@ -28,14 +28,17 @@ public final class RowImport {
   private final CatalogTables tables;
   private final Set<Long> buckets = new HashSet<>();
   private final Set<Long> missingBucketIds = new TreeSet<>();
+
+  /// The bucket id and key of the previously imported version, as a row key.
   private byte[] lastObject = {};
+
   private long highestSequence;
 
   public RowImport(CatalogTables tables) {
     this.tables = tables;
   }
 
-  /// Adds rows in one write.
+  /// Adds rows in one write, and raises the reference count of each chunk that they refer to.
   public void add(List<CatalogRow> rows) {
     Overlay changes = new Overlay(tables);
     for (CatalogRow row : rows) {
@@ -58,6 +61,7 @@ public final class RowImport {
     write(changes);
   }
 
+  /// Writes the derived rows by which a version is looked up and listed, and returns the version.
   private ObjectVersion index(CatalogRow row, Overlay changes) {
     // No derived row contains the bucket's name, so any name will do.
     ObjectVersion version = row.version(BucketName.CATALOG);
@@ -73,6 +77,7 @@ public final class RowImport {
     Keys.alias(row.bucketId(), version)
         .ifPresent(alias -> changes.put(Table.VERSION_IDS, alias, new byte[0]));
     byte[] object = Keys.object(row.bucketId(), key);
+    // A key's newest version is exported first, so the first one seen is its current version.
     if (!Arrays.equals(object, lastObject)) {
       changes.put(
           version instanceof StoredVersion ? Table.OBJECTS : Table.DELETED,
@@ -94,8 +99,10 @@ public final class RowImport {
         BucketSettings.VERSIONED);
   }
 
-  /// Recreates lost rows that the others depend on: buckets, volumes and counters. Returns the
-  /// names given to the placeholder buckets.
+  /// Repairs an import from an incomplete backup, after all surviving rows have been added. It
+  /// creates a placeholder for each missing bucket or volume that those rows refer to, and raises
+  /// the counters so that no number in use is assigned again. Returns the names given to the
+  /// placeholder buckets.
   ///
   /// @param format the feature format of the rows
   /// @param millis the time at which the rows were exported

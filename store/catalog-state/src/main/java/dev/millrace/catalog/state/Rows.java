@@ -46,17 +46,23 @@ final class Rows {
   enum Counter {
     BUCKET,
     VOLUME,
+    /// The last sequence number, which gives a version its place in the order of commits.
     SEQUENCE,
+    /// The time at which the last log entry was executed, in milliseconds since 1970.
     TIME,
     /// The highest value that [#TIME] had before it went back because the clock was corrected.
     PEAK_TIME,
+    /// The number of client sessions that have been opened (see [Sessions]).
     SESSION,
     /// The time before which the marks of condemned chunks may have been dropped. A condemned chunk
     /// is one that must never be referenced again, and its mark is kept only for a limited time.
     PARDON,
+    /// The number of commands refused because their balancer (job scheduler) was no longer the
+    /// primary.
     STALE_COMMANDS,
     /// The last revision assigned to a `StoredRecord`.
     REVISION,
+    /// The highest data format version of any log entry executed so far.
     FORMAT;
 
     byte[] key() {
@@ -143,6 +149,7 @@ final class Rows {
   Id128 lastId() {
     Id128 last = IdSource.lastOf(counterValue(Counter.TIME));
     try (CatalogView.RowCursor jobs = view.rows(Table.JOBS)) {
+      // The table is sorted newest first.
       jobs.seek(new byte[0]);
       if (jobs.valid()) {
         Id128 newest = Keys.jobOf(jobs.key()).value();
@@ -163,6 +170,7 @@ final class Rows {
           high = middle;
         }
       }
+      // No version id has an upper half above `low`. -1 sets all bits of the lower half.
       return new Id128(low, -1);
     }
   }
@@ -225,8 +233,8 @@ final class Rows {
         .map(sequence -> version(bucket.name(), key, bucket.id(), sequence));
   }
 
-  /// Returns the sequence number of the version with this id, which may be [VersionId#NULL] or an
-  /// alias.
+  /// Returns the sequence number of the version with this id. The id may also be [VersionId#NULL],
+  /// or an alias: the id that an imported version had at its source.
   Optional<Long> sequence(long bucketId, byte[] key, VersionId id) {
     return findPlace(id)
         .filter(place -> place.of(bucketId, key))
@@ -311,7 +319,8 @@ final class Rows {
     return job(id).orElseThrow(() -> NotFoundErrors.job(id));
   }
 
-  /// Returns the result recorded under a key, whether or not its versions still exist.
+  /// Returns the job result that was recorded under a key for identical jobs to reuse, whether or
+  /// not its versions still exist.
   Optional<RecordedResult> result(Sha256 key) {
     byte[] row = view.get(Table.RESULTS, key.value().toArray());
     return Optional.ofNullable(row).map(ProvenanceCodec::result);
@@ -353,6 +362,8 @@ final class Rows {
         .map(StoredVersion.class::cast);
   }
 
+  /// Returns which parts of a job's result belong to which inputs, so that later jobs can reuse
+  /// them.
   Optional<AnswerParts> reusableParts(JobId id) {
     return Optional.ofNullable(view.get(Table.PARTS, Keys.job(id))).map(ProvenanceCodec::parts);
   }

@@ -20,6 +20,8 @@ final class Session {
   /// The lowest command number for which the sender may not have received a response yet.
   private long lowestPending = 1;
 
+  /// Decodes a session's row. The row stores executed commands in three parallel lists, and their
+  /// numbers as offsets from `lowestPending`, which it calls `unanswered`.
   static Session read(byte[] row) {
     Session session = new Session();
     try {

@@ -83,6 +83,9 @@ final class Sessions {
     byte[] row = tables.get(Table.SESSIONS, Keys.id(id));
     if (row == null) {
       long opened = rows.counterValue(Rows.Counter.SESSION) + 1;
+      // `opened` includes this session, and `id.high()` is the count when its process began it.
+      // Refuse a count that this catalog hasn't reached, or one so old that the session may have
+      // been dropped.
       if (id.high() >= opened || opened - id.high() >= MAX_SESSIONS) {
         return Optional.empty();
       }

@@ -155,6 +155,7 @@ final class StepCommit {
           sources.add(SourceRecords.Source.of(version));
           inputs.add(ObjectRef.of(version));
         });
+    // The files that the program itself needs count as sources, but not as inputs.
     for (ObjectRef needed : SourceRecords.furtherFiles(job.spec().program())) {
       needed.version().flatMap(rows::stored).map(SourceRecords.Source::of).ifPresent(sources::add);
     }
@@ -168,6 +169,8 @@ final class StepCommit {
   /// Finds a version that the step read or copied, under its current name. If the version no longer
   /// exists it may have been erased, in which case nothing derived from it may be stored.
   private StoredVersion source(VersionId id) {
+    // A lookup by id alone yields a placeholder bucket name, so the version is then read again
+    // under its real bucket name.
     return rows.findPlace(id)
         .flatMap(place ->
             rows.stored(id)
@@ -210,6 +213,8 @@ final class StepCommit {
               .formatted(job.id(), Text.printable(copy.key().value())));
     }
     Stored stored = source.stored();
+    // Clear the manifest's lease time, which only serves to check newly written chunks. These
+    // chunks are already referenced by the original.
     if (stored.content() instanceof Content.Chunked(Manifest manifest)) {
       stored =
           stored.with(
@@ -227,7 +232,8 @@ final class StepCommit {
   }
 
   /// Whether someone else has stored a marker for this folder since the step started. Steps that
-  /// run at the same time often create the same folder, which isn't a conflict.
+  /// run at the same time often create the same folder, which isn't a conflict. The policy's cutoff
+  /// is the commit sequence number after which a file counts as changed by someone else.
   private boolean isFolderCreatedConcurrently(ObjectKey key) {
     return key.value().endsWith("/")
         && current(key).filter(row -> row.sequence() > policy.cutoff().orElseThrow()).isPresent();
@@ -248,6 +254,7 @@ final class StepCommit {
         file.stored());
   }
 
+  /// Returns the id for the next copy or delete marker, counting up from the command's `firstId`.
   private VersionId nextId() {
     Id128 first = command.firstId().value();
     return new VersionId(new Id128(first.high(), first.low() + idsTaken++));

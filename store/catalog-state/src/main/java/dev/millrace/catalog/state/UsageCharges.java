@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 /// | a version in | is charged to |
 /// |---|---|
 /// | an ordinary bucket | that bucket |
-/// | `.uploads` | the bucket of its file, until that file is committed |
+/// | `.uploads` (parts of unfinished uploads) | the destination bucket, until the upload commits |
 /// | `.results` | the owner of the job whose id starts its key |
 /// | `.inputs`, `.programs` | the account whose id starts its key |
 ///
@@ -92,6 +92,10 @@ final class UsageCharges {
     return new Charge(scope, added ? file : file.negated(), () -> {});
   }
 
+  /// Charges an upload part to the upload's destination bucket. The upload's total never goes below
+  /// 0, so removing a part that [#ofFile] has already refunded changes nothing.
+  ///
+  /// @param upload the upload's id, which is also the id of the version that it will become
   private Charge ofPart(StoredVersion part, String upload, boolean added) {
     BucketName target = UploadPart.policyBucket(part);
     byte[] row = uploadRow(target, upload);

@@ -98,6 +98,8 @@ final class UsageCounter {
     if (isAlreadyCounted(Table.VERSIONS, Keys.version(bucketId, key, version.sequence()))) {
       charge(version, added);
     }
+    // The usage of current versions is tracked separately. The write may change which version is
+    // current, so compare the key's row in `objects` before and after it.
     byte[] object = Keys.object(bucketId, key);
     if (version.bucket().system() || !isAlreadyCounted(Table.OBJECTS, object)) {
       write.run();
@@ -134,6 +136,7 @@ final class UsageCounter {
   /// Counts the next batch of older rows.
   void countNextBatch() {
     if (cursor == null || cursor.length > 0) {
+      // The initial cursor is a single zero byte: the first table, and an empty key.
       byte[] next = countAfter(cursor == null ? new byte[1] : cursor);
       cursor = next;
       RecordRows.writeWithoutRevision(tables, QuotaRecords.CURSOR, "", Optional.of(next));
@@ -145,7 +148,8 @@ final class UsageCounter {
     totals.write();
   }
 
-  /// Counts the rows after a cursor, and returns the next cursor.
+  /// Counts one batch of rows after a cursor, and returns the next cursor, which is empty if no
+  /// rows are left. A cursor's first byte is an index into `TABLES`, and the rest is a row key.
   private byte[] countAfter(byte[] from) {
     Map<Long, BucketName> names = new Rows(tables).bucketNames();
     byte[] first = Keys.after(Arrays.copyOfRange(from, 1, from.length));

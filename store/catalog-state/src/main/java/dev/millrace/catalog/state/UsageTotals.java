@@ -32,7 +32,8 @@ final class UsageTotals {
         .ifPresent(creator -> totals.put(creator, use(creator).plus(change)));
   }
 
-  /// Fails as [Quota#require] does, for the sum of these changes.
+  /// Sums these charges for each scope, and fails with QUOTA_EXCEEDED if a scope's quota doesn't
+  /// allow its sum (see [Quota#require]).
   void requireWithinQuotas(List<UsageCharges.Charge> charges) {
     Map<QuotaScope, StorageUse> sums = new LinkedHashMap<>();
     for (UsageCharges.Charge charge : charges) {
@@ -48,6 +49,8 @@ final class UsageTotals {
   /// creator. Call this before the quota's record changes.
   void changeQuota(QuotaScope scope, Quota next) {
     StorageUse use = use(scope);
+    // `add` also updates the creator's total. Subtracting under the old quota and adding under the
+    // new one therefore moves the usage between creators, and leaves the scope's own total as is.
     add(scope, use.negated());
     quotas.put(scope, next);
     add(scope, use);

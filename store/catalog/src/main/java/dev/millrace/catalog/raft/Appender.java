@@ -14,8 +14,13 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 /// bounded memory, and sends heartbeats both at a fixed rate and whenever a query is waiting for
 /// one. Thread-safe.
 final class Appender extends GrpcLogAppender {
+  /// The configured minimum election timeout.
   private final long timeoutMillis;
+
+  /// The highest commit index that a query on the follower is waiting for.
   private final AtomicLong indexToAnnounce = new AtomicLong();
+
+  /// The last commit index for which an extra heartbeat was sent, so that it is sent only once.
   private final AtomicLong announcedIndex = new AtomicLong();
 
   Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
@@ -41,6 +46,8 @@ final class Appender extends GrpcLogAppender {
     triggerAwaitedHeartbeat();
     long sinceResponse = getFollower().getLastRpcResponseTime().elapsedTimeMs();
     long sinceHeartbeat = getFollower().getLastHeartbeatSendTime().elapsedTimeMs();
+    // A heartbeat is due once half the timeout has passed since the last response, and a quarter
+    // of it since the last heartbeat.
     return Math.min(
         super.getHeartbeatWaitTimeMs(),
         Math.max(timeoutMillis / 2 - sinceResponse, timeoutMillis / 4 - sinceHeartbeat));

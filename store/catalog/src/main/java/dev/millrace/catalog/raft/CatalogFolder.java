@@ -69,9 +69,10 @@ public final class CatalogFolder {
   }
 
   /// Makes a master the only voter, in a new lineage. It keeps every entry in its log, because any
-  /// of them may have been acknowledged. Entries that only the other masters had are lost. The
-  /// state `FOUNDING` means that an earlier attempt was interrupted, so that attempt's generation
-  /// number is reused.
+  /// of them may have been acknowledged. Entries that only the other masters had are lost.
+  ///
+  /// The generation number normally increases by one. If the folder is in the state `FOUNDING`, an
+  /// earlier attempt was interrupted, and that attempt's generation number is reused.
   ///
   /// @return the new generation number
   /// @throws MillraceException PRECONDITION_FAILED if the folder doesn't belong to a master, or for

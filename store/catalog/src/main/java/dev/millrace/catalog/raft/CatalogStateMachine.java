@@ -61,8 +61,14 @@ final class CatalogStateMachine extends BaseStateMachine {
   private final CompletableFuture<Void> leaderReady = new CompletableFuture<>();
   private final ConcurrentMap<Long, PendingEntry> pending = new ConcurrentHashMap<>();
   private final AtomicLong bytesSinceCheckpoint = new AtomicLong();
+
+  /// Ratis' log writer threads that have the same name as this server's, but belong to other
+  /// servers in this process.
   private volatile Set<Thread> otherLogWriters = Set.of();
+
+  /// This server's log writer threads, which [#close] wakes so that they stop sooner.
   private volatile Set<Thread> logWriters = Set.of();
+
   private final Object appliedMonitor = new Object();
   private volatile RaftTransport transport = RaftTransport.singleVoter(_ -> {});
   private volatile Runnable onApplied = () -> {};
@@ -76,6 +82,8 @@ final class CatalogStateMachine extends BaseStateMachine {
 
   /// @param client the Raft client id under which this process appends entries
   /// @param onDurable called when one of this process's entries is committed, before it is applied
+  /// @param onResponded called after such an entry has been applied and its callers have their
+  ///   results
   CatalogStateMachine(
       ClientId client,
       Path database,
@@ -271,6 +279,7 @@ final class CatalogStateMachine extends BaseStateMachine {
       Applied at = new Applied(logged.getTerm(), logged.getIndex());
       org.apache.ratis.thirdparty.com.google.protobuf.ByteString body =
           logged.getStateMachineLogEntry().getLogData();
+      // This is null unless the entry was appended by this process, whose callers are waiting.
       PendingEntry localEntry = (PendingEntry) transaction.getStateMachineContext();
       if (localEntry != null) {
         onDurable.accept(localEntry);
@@ -323,6 +332,8 @@ final class CatalogStateMachine extends BaseStateMachine {
     transport.roleChanged();
   }
 
+  /// Called by Ratis for a committed entry that carries no commands, such as a change of voters.
+  /// The tables only record that its index has been applied.
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
     try {
@@ -394,6 +405,8 @@ final class CatalogStateMachine extends BaseStateMachine {
     try {
       Applied at = checkpoints.take(tables);
       bytesSinceCheckpoint.set(0);
+      // Keep the entries that a reader has asked for, unless it is still behind the previous
+      // checkpoint, which `checkpointIndex` holds at this point.
       long retained = retainedAfterIndex;
       long purgeIndex = retained < checkpointIndex ? at.index() : Math.min(retained, at.index());
       checkpointIndex = at.index();

@@ -35,7 +35,10 @@ final class CheckpointFolder implements StateMachineStorage {
   private static final int MAX_PINNED = 2;
 
   private final Path folder;
+
+  /// Holds a subfolder for each attempt to receive a checkpoint from the leader.
   private final Path incoming;
+
   private final Object exportLock = new Object();
   private volatile LongSupplier pinnedAbove = () -> Long.MAX_VALUE;
 
@@ -48,9 +51,9 @@ final class CheckpointFolder implements StateMachineStorage {
     this.incoming = this.folder.resolveSibling("incoming");
   }
 
-  /// Protects the older checkpoints that a follower may still be receiving. Up to `MAX_PINNED`
-  /// checkpoints whose index is above the supplied one are kept when old checkpoints are cleaned
-  /// up.
+  /// Protects the older checkpoints that a follower may still be receiving. A follower is only sent
+  /// a checkpoint that is ahead of its log. The cleanup of old checkpoints therefore keeps up to
+  /// `MAX_PINNED` of those whose index is above the supplied one.
   ///
   /// @param index supplies the last log index that all responsive followers have
   void pinAbove(LongSupplier index) {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class CoalescedRequest<A> {
   private final Supplier<A> request;
 
+  /// The response to the request that will be sent next, or null if no caller is waiting for one.
   @GuardedBy("this")
   private @Nullable CompletableFuture<A> next;
 

@@ -68,12 +68,14 @@ final class CommandBatcher {
   @GuardedBy("lock")
   private int entriesInFlight;
 
+  /// The entry that has been sent to the log but isn't durable yet, or null.
   @GuardedBy("lock")
   private @Nullable PendingEntry syncing;
 
   @GuardedBy("lock")
   private long lastCallId;
 
+  /// When the latest entry was sent to the log.
   @GuardedBy("lock")
   private long sentNanos;
 
@@ -99,7 +101,7 @@ final class CommandBatcher {
   /// Submits a command, and returns its result once it is durable in the log and has been executed.
   ///
   /// @param timeout the maximum time to wait
-  /// @param term the term in which the command must be appended; see [PendingEntry#term]
+  /// @param term the Raft term in which the command must be appended, or [PendingEntry#ANY_TERM]
   Object execute(CommandId id, CatalogCommand<?> command, Duration timeout, long term) {
     requireFormatSupports(command);
     byte[] encoded = EntryCodec.encode(id, command);
@@ -181,6 +183,8 @@ final class CommandBatcher {
     }
   }
 
+  /// Forms the next entry from the oldest waiting commands, which must all be for the same term.
+  /// Returns null if no command is waiting, or if the next entry may not be sent yet.
   private @Nullable PendingEntry takeNextEntry() {
     synchronized (lock) {
       if (waiting.isEmpty()
@@ -212,6 +216,8 @@ final class CommandBatcher {
     }
   }
 
+  /// Returns whether the next entry should wait for more commands. If so, starts the timer that
+  /// ends the wait, unless it is already running.
   @GuardedBy("lock")
   private boolean delayIfNeeded() {
     boolean held = linger.shouldWait(waiting.size(), Clock.system().nanoTime());
@@ -225,6 +231,7 @@ final class CommandBatcher {
   private void endLinger(Duration after) {
     Waits.pause("catalog", after);
     synchronized (lock) {
+      // This timer is obsolete if the entry that it was started for has been sent meanwhile.
       if (!Thread.currentThread().equals(timer)) {
         return;
       }

@@ -157,6 +157,8 @@ final class CommitHistory implements AutoCloseable {
           committedRun.author() != other.author()
               && committedRun.author() != Run.NO_AUTHOR
               && other.author() != Run.NO_AUTHOR;
+      // In the same term, the authors must agree. If the committed run is from a later term,
+      // `other` must end before it begins.
       if (committedRun.term() == other.term() ? twoAuthors : other.last() >= committedRun.first()) {
         return true;
       }

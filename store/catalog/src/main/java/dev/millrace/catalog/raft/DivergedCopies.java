@@ -58,10 +58,12 @@ final class DivergedCopies {
   ///
   /// @param currentCatalog supplies this master's current catalog, once it has everything that the
   ///   cluster has committed
+  /// @param store reads a lost version and stores it in the given recovery bucket
   void recover(Supplier<RaftCatalog> currentCatalog, BiConsumer<StoredVersion, BucketName> store) {
     recovered.retainAll(copies.values());
     if (recovered.containsAll(copies.values())) {
       backOffNanos = 0;
+      // Nothing is left to recover, so the calling background task can idle until the next rescan.
       DutyRun.idleUntil(rescanned);
     } else if (clock.nanoTime() - lastTryNanos >= backOffNanos) {
       RaftCatalog catalog = currentCatalog.get();

@@ -42,6 +42,8 @@ final class DivergedCopy {
   private final NodeId node;
   private final BucketName bucket;
 
+  // These two texts go into the problem report: the state of the recovery, and the advice to the
+  // operator.
   private volatile String progress = "its files are being recovered";
   private volatile String remedy = "wait for that, and look at 'millrace health' again";
 
@@ -74,6 +76,7 @@ final class DivergedCopy {
   /// Stores the lost versions that haven't been recovered yet.
   ///
   /// @param currentCatalog the current catalog, with everything that the cluster has committed
+  /// @param store reads a lost version and stores it in the given recovery bucket
   /// @return true if nothing is left to retry
   boolean recover(RaftCatalog currentCatalog, BiConsumer<StoredVersion, BucketName> store) {
     String cleanupAdvice =
@@ -115,6 +118,7 @@ final class DivergedCopy {
     }
     Path database = folder.resolve("db");
     CheckpointFolder checkpoints = new CheckpointFolder(folder.resolve("checkpoints"));
+    // If the copy has a checkpoint that is newer than its tables, install that checkpoint first.
     try (RocksTables tables = new RocksTables(database)) {
       if (checkpoints
           .latest()

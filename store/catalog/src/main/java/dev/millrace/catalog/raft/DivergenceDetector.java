@@ -87,7 +87,8 @@ final class DivergenceDetector {
       }
       return Optional.of(otherRuns.isEmpty() ? 0 : otherRuns.getLast().term());
     } catch (MillraceException e) {
-      // An older release responds to an unknown call with UNAVAILABLE.
+      // An older release responds to an unknown call with UNAVAILABLE. If the master still responds
+      // to a request for its state, it is reachable and is taken to run such a release.
       return e.code() == ErrorCode.UNAVAILABLE
           ? voterOf(other.node()).map(_ -> Long.MAX_VALUE)
           : Optional.empty();
@@ -103,6 +104,7 @@ final class DivergenceDetector {
     return divergedMasters().stream()
         .filter(master -> {
           Optional<VoterIdentity> now = voterOf(master.node());
+          // Forget the master if its node has rejoined this group under a new id.
           if (now.filter(its -> its.group().equals(voter.group()) && !its.master().equals(master))
               .isPresent()) {
             diverged.remove(master);

@@ -130,6 +130,7 @@ record FolderIdentity(
           "catalog %s: '%s' was written by a newer version of Millrace: start that version or a later one"
               .formatted(file, Text.printable(lines[0])));
     }
+    // Format 1 splits into 7 elements: six lines, and the empty string after the last newline.
     if (lines.length != 7 + (withLife ? 1 : 0) + (ofMaster ? 1 : 0)) {
       throw corrupt(file);
     }

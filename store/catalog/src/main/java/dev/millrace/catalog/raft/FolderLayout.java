@@ -160,6 +160,7 @@ final class FolderLayout {
       if (checkpoint.isPresent()) {
         CatalogFiles.copyFolder(checkpoint.get().path(), database());
       } else if (log.isEmpty() || log.get().firstIndex() != 0) {
+        // Without a checkpoint, only a log that starts at index 0 could rebuild the tables.
         throw missing(database());
       }
     }
@@ -190,6 +191,9 @@ final class FolderLayout {
     }
   }
 
+  /// Checks that the log and the tables fit together. The log must reach at least the last entry
+  /// that the tables have applied, and must begin no later than the entry after that one. An empty
+  /// log counts as ending at the checkpoint.
   private void checkAgainst(
       LogExaminer.Finding log, Applied applied, Optional<Applied> checkpoint) {
     long last = log.empty() ? checkpoint.map(Applied::index).orElse(-1L) : log.lastIndex();

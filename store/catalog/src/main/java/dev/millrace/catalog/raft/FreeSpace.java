@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
 /// space needed to open the catalog and delete something. The file is released when less than that
 /// amount is free. It is allocated again when there is plenty of space, and at shutdown from
 /// whatever space is left.
+///
+/// The *reserve* (`reserveBytes`) is thus an amount of free space, whereas the *reserve file*
+/// (`reserveFile`) occupies space. By default, on a large disk, they are 256 MiB and 32 MiB.
 final class FreeSpace {
   private static final Logger LOG = LoggerFactory.getLogger(FreeSpace.class);
 
@@ -48,7 +51,10 @@ final class FreeSpace {
 
   private static final long LARGEST_RESERVE_BYTES = 256 * ByteUnits.MIB;
   private static final int LARGEST_RESERVE_FRACTION = 8;
+
+  /// When space is short, the tables are flushed once they hold more unflushed data than this.
   private static final long SHORTAGE_UNFLUSHED_BYTES = 4 * ByteUnits.MIB;
+
   private static final long SMALL_RECORDS_BYTES = 64 * ByteUnits.KIB;
 
   private final Path folder;
@@ -85,9 +91,10 @@ final class FreeSpace {
     }
   }
 
-  /// Returns the default reserve for a disk of this size. On a small disk, the reserve is half of
-  /// the space that writes of file data must leave free. File data is therefore refused before
-  /// catalog commands are, and the reserve still leaves most of the disk usable.
+  /// Returns the default reserve for a disk of this size: an eighth of it, up to 256 MiB. On a
+  /// small disk, that is half of the space that writes of file data must leave free. File data is
+  /// therefore refused before catalog commands are, and the reserve still leaves most of the disk
+  /// usable.
   static long reserveOf(long capacityBytes) {
     return Math.min(LARGEST_RESERVE_BYTES, capacityBytes / LARGEST_RESERVE_FRACTION);
   }
@@ -149,7 +156,8 @@ final class FreeSpace {
   }
 
   /// Returns the free space needed by a command that frees space: enough to extend the log, and to
-  /// flush the tables when their write buffers are full.
+  /// flush the tables when their write buffers are full. Both amounts are capped, at 3/8 of the
+  /// reserve file and a quarter of the reserve, so that they scale down with a small reserve.
   private long neededToFree() {
     return Math.min(MAINTENANCE_BYTES, reserveFile.wantedBytes() / 8 * 3)
         + Math.min(unflushedBytes.getAsLong(), reserveBytes / 4);
@@ -245,8 +253,8 @@ final class FreeSpace {
   }
 
   /// Returns the extra space that a command must leave free for later deletes. It is 0 unless the
-  /// command writes records. Without this margin, the audit log could use up the reserve, and
-  /// nobody could free space any more.
+  /// command writes key-value records, as the audit log does. Without this margin, the audit log
+  /// could use up the reserve, and nobody could free space any more.
   private long bytesToLeaveForDeletes(CatalogCommand<?> command) {
     return command instanceof CatalogCommand.ChangeRecords(List<RecordChange> changes)
             && changes.stream().anyMatch(change -> change.value().isPresent())

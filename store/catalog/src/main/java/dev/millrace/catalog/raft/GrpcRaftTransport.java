@@ -37,6 +37,8 @@ final class GrpcRaftTransport implements RaftTransport {
   private static final int JOINER_GAP_ENTRIES = 100;
 
   private static final long MESSAGE_BYTES = 32 * ByteUnits.MIB;
+
+  /// Ratis' timeout for one message of a checkpoint transfer.
   private static final Duration CHECKPOINT_PIECE_TIME = Duration.ofSeconds(1);
 
   /// The maximum number of appends in flight to one follower. Each may be as large as the largest
@@ -47,8 +49,9 @@ final class GrpcRaftTransport implements RaftTransport {
   /// catching up would be as large as the largest entry.
   private static final int APPEND_ENTRIES = 64;
 
-  /// The retry schedule for failed appends, as pairs of pause and count. Ratis' default pauses for
-  /// up to 5 seconds, so a returning master would wait that long to hear from its leader.
+  /// The retry schedule for failed appends: 5 retries with a pause of 10 ms, and then practically
+  /// unlimited retries with a pause of 400 ms. Ratis' default pauses for up to 5 seconds, so a
+  /// returning master would wait that long to hear from its leader.
   private static final String APPEND_RETRIES = "10ms,5, 400ms,2000000000";
 
   static {
@@ -122,6 +125,7 @@ final class GrpcRaftTransport implements RaftTransport {
   public RaftServer.Builder server(RaftProperties properties, FolderLayout.Prepared folder)
       throws IOException {
     if (!folder.logExists()) {
+      // Mark the new log's folder, so that a later start can tell it from a copy of the folder.
       files.markAsOriginal();
     }
     if (startsAsSoleVoter(folder.identity())) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /// The leader's periodic upkeep of its Raft group: it helps lagging followers, hands over
 /// leadership if its own disk is damaged or full, and removes voters that are no longer masters. A
-/// [Ticker] runs the steps. Not thread-safe.
+/// [Ticker] calls [#step] about four times a second. Not thread-safe.
 final class LeaderMaintenance {
   /// If a lagging follower makes no progress for this many steps, the leader appends a no-op entry,
   /// because Ratis doesn't catch up a follower while the group is idle (RATIS-2523). The wait
@@ -62,6 +62,8 @@ final class LeaderMaintenance {
       return;
     }
     voters.expireRemovals();
+    // If a follower has had to start over with an empty catalog twice in this term, the data that
+    // this leader sent it may be damaged. Verify the tables, and take a fresh checkpoint to send.
     if (voters.pollRepeatedIncarnation()) {
       membership.verify(replica);
       replica.catalog().checkpoint();
@@ -102,6 +104,7 @@ final class LeaderMaintenance {
       voters.repairLogAfter(stall.matchIndex);
       stall.logChecked = true;
     }
+    // A bit count of 1 means a power of two, so a no-op is appended after 4, 8, 16, ... steps.
     if (stall.stepsResponding >= STEPS_BEFORE_NO_OP
         && Integer.bitCount(stall.stepsResponding) == 1) {
       term.appendNoOp("lagging follower");

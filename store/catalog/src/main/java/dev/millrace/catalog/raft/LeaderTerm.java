@@ -165,6 +165,7 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
       throw MasterPeers.notLeader();
     }
     long index = replica.commitIndex();
+    // The follower's state shows that it is still in this term, so it counts towards the quorum.
     boolean confirmed =
         replica.voterSet().isMajority(Set.copyOf(List.of(replica.self().id(), voter)));
     requireStillLeader();
@@ -176,6 +177,8 @@ final class LeaderTerm implements LeadershipTerm, CatalogMaster {
     return announceCommit(follower, readIndex());
   }
 
+  /// Tells the follower promptly that `index` is committed, so that its query needn't wait for the
+  /// next heartbeat. Returns `index`.
   private long announceCommit(MasterId follower, long index) {
     replica.appenders().announceCommit(follower.node(), index);
     return index;

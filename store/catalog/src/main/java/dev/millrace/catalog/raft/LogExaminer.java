@@ -167,6 +167,11 @@ final class LogExaminer {
     lastTerm = entry.term();
   }
 
+  /// Rewrites the open segment up to the end of its last intact entry. Any nonzero bytes after that
+  /// must be a torn write, with no intact entry behind it.
+  ///
+  /// @param offset the end of the last intact entry
+  /// @param next the index of the entry that would begin at `offset`
   private void finishOpen(SegmentFile file, int offset, long next) throws IOException {
     if (!file.zerosFrom(offset)) {
       if (file.findIntactEntryAfter(offset, next).isPresent() || !file.tornAt(offset)) {

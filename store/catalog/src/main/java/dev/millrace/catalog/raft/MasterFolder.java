@@ -91,6 +91,8 @@ final class MasterFolder {
     finishFounding(founding);
   }
 
+  /// Applies the old Raft group's log to the tables, deletes that log, and takes the checkpoint
+  /// from which the new group starts.
   private void finishFounding(FolderIdentity founding) {
     try (RocksTables tables = new RocksTables(layout.database())) {
       executeLog(layout.raft(), tables);
@@ -167,6 +169,8 @@ final class MasterFolder {
   /// @param diverged whether the old contents have committed changes that the cluster lacks, and
   ///   must be kept as a [DivergedCopy] instead
   void beginNewIncarnation(ClusterId cluster, VoterIdentity voter, boolean diverged) {
+    // A diverged copy is assembled in this folder and then renamed. If the folder already exists,
+    // an earlier attempt was interrupted, and this call completes it.
     Path unfinished = folder.resolve(DivergedCopy.PREFIX + "unfinished");
     boolean keepAsDiverged = diverged || Files.exists(unfinished);
     Path aside = keepAsDiverged ? unfinished : folder.resolve("set-aside");

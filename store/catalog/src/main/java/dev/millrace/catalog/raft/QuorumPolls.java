@@ -41,6 +41,7 @@ final class QuorumPolls<V> {
       Function<V, CompletableFuture<Boolean>> question,
       Predicate<Set<V>> isMajority) {
     Set<V> first = count.incrementAndGet() % FULL_POLL_INTERVAL == 0 ? Set.of() : lastMajority;
+    // Each response is the voter if it agrees, or empty if it doesn't.
     BlockingQueue<Optional<V>> responses = new LinkedBlockingQueue<>();
     List<V> notYetAsked = new ArrayList<>();
     for (V voter : voters) {
@@ -53,6 +54,9 @@ final class QuorumPolls<V> {
     Set<V> agreeing = new HashSet<>();
     try {
       for (int left = voters.size(); left > 0 && !isMajority.test(agreeing); left--) {
+        // `left` counts the voters whose responses haven't been read. If it exceeds the number not
+        // yet asked, a request is outstanding, so wait briefly for it. `response` is null if that
+        // wait times out or nothing is outstanding. Then, or if a voter disagrees, ask the rest.
         Optional<V> response =
             left > notYetAsked.size()
                 ? responses.poll(hedgeDelay.toNanos(), TimeUnit.NANOSECONDS)

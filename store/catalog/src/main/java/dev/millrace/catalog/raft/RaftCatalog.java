@@ -160,6 +160,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
       if (cause instanceof MillraceException millraceFailure) {
         return millraceFailure;
       }
+      // Report an I/O error if it shows a full disk or is the root cause. Any other one is only a
+      // wrapper, so keep looking.
       if (!(cause instanceof ExecutionException || cause instanceof CompletionException)
           && cause instanceof IOException io
           && (CatalogFiles.isDiskFull(io) || io.getCause() == null)) {
@@ -297,6 +299,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     }
   }
 
+  /// The housekeeping thread's loop. It pauses between steps, unless a failed server still has to
+  /// be closed.
   private void maintain() {
     while (true) {
       lock.lock();
@@ -361,6 +365,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     if (due && space.enoughForCheckpoint(division.machine().bytesSinceCheckpoint())) {
       lastCheckpointNanos = now;
       if (!space.hasRoom()) {
+        // Space is short, so let the checkpoint purge even the entries that a backup still needs.
         division.machine().retainLogAfter(Long.MAX_VALUE);
       }
       if (entries > 0) {
@@ -369,6 +374,9 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     }
   }
 
+  /// Performs one step of the recovery from a failure. The first step closes the failed server, and
+  /// fails the commands that were waiting for it. A later step reopens a standalone catalog, if the
+  /// failure isn't permanent and there is enough space.
   private void recover(State.Down down) {
     RaftDivision failed = down.failed();
     if (failed != null) {
@@ -397,6 +405,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     }
   }
 
+  /// Moves to the state `next`, unless the state has changed meanwhile, for example because the
+  /// catalog was closed. In that case, the server that `next` holds is closed instead.
   private void replace(State expected, State next) {
     lock.lock();
     try {

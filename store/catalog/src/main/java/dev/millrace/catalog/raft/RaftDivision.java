@@ -62,7 +62,12 @@ final class RaftDivision implements AutoCloseable {
   private final RaftServer server;
   private final RaftServer.Division division;
   private final RaftClientAsynchronousProtocol submitter;
+
+  /// The call id of the last completed entry. It is sent with each new entry, so that Ratis evicts
+  /// the completed call from its retry cache.
   private final AtomicLong lastAnsweredCallId = new AtomicLong();
+
+  /// The call ids of checkpoint requests. They are negative, whereas those of entries are positive.
   private final AtomicLong adminCallIds = new AtomicLong(Long.MIN_VALUE);
 
   /// Starts a server. If it is known to be the only voter, this waits until it is the leader.
@@ -169,6 +174,8 @@ final class RaftDivision implements AutoCloseable {
     if (CatalogFiles.isDiskFull(first)) {
       return RaftCatalog.asMillrace(raft, first);
     }
+    // Ratis tries to exit the process when it can't open its port. Exiting is disabled, so it
+    // throws this exception instead.
     if (first instanceof ExitUtils.ExitException) {
       return new MillraceException(
           ErrorCode.CONFIGURATION,

@@ -28,7 +28,10 @@ final class RaftSettings {
   private static final long QUEUE_BYTES = 64 * ByteUnits.MIB;
   private static final int CACHED_SEGMENTS = 1;
   private static final int FIRST_ELECTION_MILLIS = 5;
+
+  /// Practically forever. It turns off Ratis' reactions to a long pause of the process.
   static final TimeDuration PAUSE_MAX = TimeDuration.valueOf(365, TimeUnit.DAYS);
+
   private static final int RETRY_CACHE_SECONDS = 5;
 
   static {

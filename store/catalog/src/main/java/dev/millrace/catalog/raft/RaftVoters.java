@@ -230,6 +230,9 @@ final class RaftVoters implements Voters {
         .orElse(false);
   }
 
+  /// Replaces the voters with `next`, and waits for the change to finish. Fails if another change
+  /// is in progress, either in this object (`changing`) or in Raft, which lists the previous voters
+  /// until a change is complete.
   private void change(VoterSet voters, List<Master> next) {
     requireNoChange(!voters.previous().isEmpty() || changing.getAndSet(true));
     CompletableFuture<Void> change =
@@ -302,6 +305,7 @@ final class RaftVoters implements Voters {
     List<Replica.Follower> followers = replica.followers();
     List<MasterStatus> all = new ArrayList<>();
     for (Master voter : replica.voterSet().current()) {
+      // A voter that Ratis doesn't list as a follower counts as unresponsive, with an empty log.
       Replica.Follower progress =
           followers.stream()
               .filter(follower -> follower.id().equals(voter.id()))
@@ -375,6 +379,10 @@ final class RaftVoters implements Voters {
         && joiningMasters.isJoining(master.id(), master.generation(), clock.nanoTime());
   }
 
+  /// Returns the problem to report for one running master, if it has any.
+  ///
+  /// @param voter the master's status as a voter, or empty if it isn't one
+  /// @param state the state that the master reported, or empty if it didn't respond
   private static Optional<Problem> problem(
       NodeId node, Optional<MasterStatus> voter, Optional<State> state) {
     String master = "master " + node.brief();

@@ -16,6 +16,7 @@ final class RatisThreads extends ThreadGroup {
   @Override
   public void uncaughtException(Thread thread, Throwable failure) {
     Throwable cause = failure.getCause();
+    // Ratis reports the use of a closed log with a cause whose class is nested in `OpenCloseState`.
     if (cause != null && cause.getClass().getEnclosingClass() == OpenCloseState.class) {
       LoggerFactory.getLogger(RatisThreads.class)
           .info("event=raft-thread-ended thread={}", thread.getName(), failure);

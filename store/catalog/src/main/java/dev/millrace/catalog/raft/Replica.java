@@ -105,6 +105,8 @@ final class Replica implements AutoCloseable {
     info = raft.getInfo();
     RatisTimeouts.install(raft, replication.electionTimeout(), clock);
     interceptor.started(raft);
+    // Keep the older checkpoints that are ahead of the slowest responsive follower, because it may
+    // still be receiving one of them.
     division
         .checkpoints()
         .pinAbove(() ->
@@ -138,8 +140,9 @@ final class Replica implements AutoCloseable {
   /// Returns the current term if this replica is the leader and has applied everything that earlier
   /// leaders committed.
   OptionalLong leadingTerm() {
-    // The order of these reads matters: a leader that steps down raises its term before it gives up
-    // its role.
+    // The order of these reads matters. A leader that steps down raises its term before it gives up
+    // its role, so it briefly appears to lead in a term that isn't its own. The term is therefore
+    // taken from the last applied entry, and compared with the current term after the role check.
     long term = division.machine().getLastAppliedTermIndex().getTerm();
     return info.isLeaderReady() && term() == term && failure().isEmpty()
         ? OptionalLong.of(term)
@@ -201,6 +204,7 @@ final class Replica implements AutoCloseable {
     return division.tables().read(view -> new Queries(view).execute(query));
   }
 
+  /// Returns the voters. The result is cached until Ratis' configuration changes.
   VoterSet voterSet() {
     RaftConfiguration now = raft.getRaftConf();
     Parsed cached = parsed;

@@ -380,6 +380,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   @Override
   public void close() {
     if (!closed.getAndSet(true)) {
+      // The resources are closed after the handover, in reverse order, even if a step fails.
       try (membership;
           registeredProcedures;
           Registration _ = this::endTerm;

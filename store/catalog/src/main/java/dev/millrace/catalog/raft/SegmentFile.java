@@ -108,8 +108,13 @@ final class SegmentFile {
   }
 
   /// The range that an entry would occupy if its length prefix is correct.
+  ///
+  /// @param body the offset just after the length prefix
+  /// @param end the offset just after the checksum, which may be beyond the end of the file
   private record Extent(int body, long end) {}
 
+  /// Decodes the length prefix at an offset, or returns null if it is zero or incomplete. Each byte
+  /// of the varint holds 7 bits, and has its top bit set (is negative) unless it is the last.
   private @Nullable Extent extentAt(int offset) {
     long length = 0;
     for (int i = 0; i < VARINT_MAX_BYTES && offset + i < bytes.length; i++) {
@@ -194,9 +199,12 @@ final class SegmentFile {
     return true;
   }
 
-  /// Whether only the entry's length prefix is damaged, meaning that its checksum matches once the
-  /// actual length is substituted. The checksum covers the length, and its own last bytes may be
-  /// zeros.
+  /// Whether only the entry's length prefix is damaged, meaning that its checksum (which covers the
+  /// prefix) matches once the actual length is substituted. The actual length isn't known exactly,
+  /// so this tries each possible size of the prefix and each possible end. The entry may end up to
+  /// 4 bytes after `lastWritten`, because the checksum's own last bytes may be zeros.
+  ///
+  /// @param lastWritten the offset just after the file's last nonzero byte
   private boolean lengthDamaged(int offset, int lastWritten) {
     for (int end = lastWritten; end <= Math.min(bytes.length, lastWritten + CRC_BYTES); end++) {
       for (int varint = 1; varint <= VARINT_MAX_BYTES; varint++) {
@@ -214,6 +222,8 @@ final class SegmentFile {
     return false;
   }
 
+  /// Returns the number of bytes in a varint: the value's significant bits divided by 7, rounded
+  /// up. The 38 is the 32 bits of an `int`, plus 6 for the rounding.
   private static int varintSize(int value) {
     return Math.max(1, (38 - Integer.numberOfLeadingZeros(value)) / 7);
   }

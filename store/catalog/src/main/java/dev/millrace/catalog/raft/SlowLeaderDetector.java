@@ -27,6 +27,7 @@ record SlowLeaderDetector(
 
   void step() {
     WriteLatency ownLatency = latency.get();
+    // React only to slowness that has persisted, not to a brief delay.
     if (ownLatency.lasting()) {
       membership
           .replica()
