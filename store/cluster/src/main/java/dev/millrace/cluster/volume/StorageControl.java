@@ -149,15 +149,15 @@ final class StorageControl {
     if (latestAnsweredRequest.merge(node, requestNumber, Math::max) == requestNumber) {
       Optional<Inventory> before = table.recordInventory(clock.nanoTime(), node, inventory);
       if (before.isPresent() && inventory.isPresent()) {
-        touchDifferent(before.get(), inventory.get());
-        touchDifferent(inventory.get(), before.get());
+        markDifferingVolumes(before.get(), inventory.get());
+        markDifferingVolumes(inventory.get(), before.get());
       } else if (before.isPresent() || inventory.isPresent()) {
         volumeTable.markAllChanged();
       }
     }
   }
 
-  private void touchDifferent(Inventory one, Inventory other) {
+  private void markDifferingVolumes(Inventory one, Inventory other) {
     one.volumes()
         .forEach((stored, holding) -> {
           if (!holding.equals(other.volumes().get(stored))) {
