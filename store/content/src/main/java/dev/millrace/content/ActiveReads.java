@@ -26,13 +26,13 @@ import java.util.concurrent.ConcurrentHashMap;
 /// A reader's chunks are protected while one of its calls is running. A reader that returns later
 /// for the next part, such as a mount, has its version *retained* between calls.
 public final class ActiveReads implements ChunkReaders {
-  /// How long a version is retained after its last use. Read plans are renewed at shorter intervals
-  /// than this.
+  /// How long a version is retained after its last use. A client that reads directly from the
+  /// storage nodes renews its *read plan* more often than this, which keeps its version retained.
   public static final Duration RETENTION = Duration.ofMinutes(10);
 
-  /// The maximum total number of extents in retained versions, which corresponds to about 16 MiB.
-  /// If this limit or `MAX_VERSIONS` is exceeded, the least recently used version is dropped. The
-  /// most recent version is always kept, whatever its size.
+  /// The maximum total number of extents (references to chunks) in retained versions, which take
+  /// about 16 MiB of heap. If this limit or `MAX_VERSIONS` is exceeded, the least recently used
+  /// version is dropped. The most recent version is always kept, whatever its size.
   static final int MAX_EXTENTS = 250_000;
 
   static final int MAX_VERSIONS = 2_000;

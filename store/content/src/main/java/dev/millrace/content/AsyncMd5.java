@@ -61,8 +61,9 @@ final class AsyncMd5 {
     return new JdkDigest(Digests.md5());
   }
 
-  /// Queues the plaintext bytes `from` to `to` of a chunk's buffer for digesting. The offsets don't
-  /// count the gaps that the buffer leaves between frames for authentication tags.
+  /// Queues the plaintext bytes `from` to `to` of a chunk's buffer for digesting. The buffer is
+  /// divided into frames, the units of encryption, with a gap after each for its authentication
+  /// tag. The offsets don't count those gaps.
   void add(byte[] buffer, int from, int to, Runnable after) {
     if (enqueue(new Step(buffer, from, to, after))) {
       executor.execute(this::digestNextStep);
@@ -97,6 +98,7 @@ final class AsyncMd5 {
     for (int at = from; at < to; ) {
       int inFrame = at % Limits.FRAME_BYTES;
       int length = Math.min(to - at, Limits.FRAME_BYTES - inFrame);
+      // Convert the plaintext offset to a buffer offset, which includes the earlier frames' gaps.
       digest.update(
           buffer, at / Limits.FRAME_BYTES * EncryptedChunk.ENCRYPTED_FRAME_BYTES + inFrame, length);
       at += length;

@@ -18,13 +18,15 @@ import org.jspecify.annotations.Nullable;
 /// Copies a request body into a writer, and rejects a body whose length differs from the declared
 /// length.
 final class BodyCopy {
+  /// The size of the large buffer, to which a long body switches after its first `SMALL_BYTES`.
   private static final int BUFFER_BYTES = Limits.FRAME_BYTES;
 
-  /// The size of the initial buffer. A body of up to 1 MiB never gets a larger buffer.
+  /// The size of the initial buffer. A body whose declared length is up to 1 MiB never gets the
+  /// large buffer.
   private static final int SMALL_BYTES = 4 * Limits.INLINE_BYTES;
 
   /// The maximum number of bodies that have a large buffer at once, because these buffers aren't
-  /// counted in the pool's budget.
+  /// counted in the memory budget of the `BufferPool` that all writers share.
   static final int MAX_LARGE_BUFFERS = 64;
 
   private static final Semaphore LARGE_BUFFERS = new Semaphore(MAX_LARGE_BUFFERS);

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Chooses the volume and id for each chunk of one writer. Thread-safe; calls block.
+/// Chooses the volume and id for each chunk of one writer. A volume is a group of chunks that are
+/// stored on the same nodes, its *members*. Thread-safe; calls block.
 interface ChunkAllocator {
   /// The destination for one attempt to store a chunk. Each attempt gets a new chunk id, because
   /// the same id and data key must never be used for two plaintexts, and a member that reported a
@@ -36,7 +37,8 @@ interface ChunkAllocator {
   /// @param reasons the member failures to report to the leader
   void failed(Placement placement, Map<NodeId, ErrorCode> reasons);
 
-  /// Builds the manifest for the stored chunks.
+  /// Builds the manifest (the file's chunk list). Each extent is the id and length of one stored
+  /// chunk.
   ///
   /// @throws dev.millrace.base.MillraceException CHUNK_GONE if a chunk has lost all its copies
   ///   since it was stored

@@ -11,7 +11,7 @@ import java.util.concurrent.Future;
 /// Combines the small chunks that different writers send to the same volume into batches. All
 /// chunks in a batch succeed or fail together. Thread-safe.
 final class ChunkBatcher {
-  /// Stores a batch at all members, and returns those that failed.
+  /// Stores a batch on all members (the volume's nodes), and returns those that failed.
   interface Sender {
     List<MemberFailure> put(Volume volume, ChunkBatch batch, long timeoutNanos);
   }

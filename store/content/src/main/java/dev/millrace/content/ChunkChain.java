@@ -43,7 +43,11 @@ final class ChunkChain {
   private final OutgoingChunk chunk;
   private final long timeoutNanos;
   private final Map<NodeId, Outcome> outcomes = new ConcurrentHashMap<>();
+
+  /// How long each member took to store the chunk, counted from the start of the current round.
   private final Map<NodeId, Long> tookNanos = new ConcurrentHashMap<>();
+
+  /// Whether a member has failed in a chained round.
   private volatile boolean failed;
 
   ChunkChain(ReplicaWriter replicaWriter, Volume volume, OutgoingChunk chunk, long timeoutNanos) {
@@ -82,6 +86,8 @@ final class ChunkChain {
     if (chainNumber % REVERSED_ONE_IN == REVERSED_ONE_IN - 1) {
       Collections.reverse(ring);
     }
+    // Start the ring at the nearest member. Among equally near members `min` takes the first, so
+    // rotating by the chain's number beforehand makes them take turns.
     Collections.rotate(ring, chainNumber);
     NodeId nearest = Collections.min(ring, Comparator.comparing(nodes::reachability));
     Collections.rotate(ring, -ring.indexOf(nearest));
@@ -100,9 +106,11 @@ final class ChunkChain {
 
   private List<MemberFailure> sendRound(List<NodeId> order, boolean chained) {
     List<NodeId> pendingMembers = order.stream().filter(this::stillNeedsChunk).toList();
-    // `sources[i]` supplies the node from which pending member i gets the chunk. That is the
-    // nearest earlier member that accepted the chunk, or empty for the writer. Each member
-    // completes the next element, so the list has one extra element for the last member.
+    // `sources[i]` supplies the node from which pending member i gets the chunk, or empty for the
+    // writer. The first pending member gets it from a member that stored it in an earlier round, if
+    // there is one. Each member then completes the next element: with itself if it accepts the
+    // chunk, and otherwise with its own source. So the list has one extra element, for the last
+    // member to complete.
     List<CompletableFuture<Optional<NodeId>>> sources = new ArrayList<>();
     sources.add(
         CompletableFuture.completedFuture(

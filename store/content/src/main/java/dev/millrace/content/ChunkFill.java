@@ -7,12 +7,13 @@ import dev.millrace.base.Waits;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// Tracks how many frames of a chunk's buffer have been filled and digested, and may therefore be
-/// encrypted and sent while the rest is still arriving. A frame is the unit in which a chunk is
-/// encrypted. The last frame counts only once the writer has accepted the whole chunk. Thread-safe.
+/// Tracks how many frames of a chunk's buffer have been filled and added to the file's MD5, and may
+/// therefore be encrypted and sent while the rest is still arriving. A frame is the unit in which a
+/// chunk is encrypted. The last frame counts only once the writer has accepted the whole chunk.
+/// Thread-safe.
 final class ChunkFill {
-  /// How long a chunk may go without new frames before it counts as stalled. Members reserve memory
-  /// for a chunk that they are receiving, so they don't wait longer than this.
+  /// How long a chunk may go without new frames before it counts as stalled. Storage nodes reserve
+  /// memory for a chunk that they are receiving, so they don't wait longer than this.
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(2);
 
   private final int frames;

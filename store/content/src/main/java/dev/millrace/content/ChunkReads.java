@@ -92,6 +92,8 @@ final class ChunkReads {
       if (cache.isPresent() && !hasLocalCopy(request.run().chunk())) {
         read.preferCacheNode(cache.get());
       }
+      // Prepare both kinds of read, because the volume's form may change between the two tries
+      // below. `stripe` reads an erasure-coded (striped) volume, and `read` a replicated one.
       StripeRead stripe = new StripeRead(nodes, replicaSelector, request, retries.timeoutNanos());
       Volume row = rows.volume(volume);
       if (row.striped() ? stripe.readFrom(row) : read.readFrom(row)) {

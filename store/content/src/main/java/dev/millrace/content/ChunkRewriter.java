@@ -41,9 +41,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Applies a bucket's new storage policy to chunks whose volume can't be converted as a whole,
-/// because another bucket needs it unchanged. Each chunk is rewritten under its bucket's policy and
-/// read back. One catalog command then updates the versions to refer to the new chunks. An *extent*
-/// is a version's reference to one chunk.
+/// because another bucket needs it unchanged. A volume is a group of chunks stored on the same
+/// nodes. For example, if two replicated buckets share a volume and one of them switches to erasure
+/// coding, that bucket's chunks must move to other volumes.
+///
+/// Each chunk is rewritten under its bucket's policy and read back. One catalog command then
+/// updates the versions to refer to the new chunks. An *extent* is a version's reference to one
+/// chunk.
 ///
 /// The leader runs this. It stores no progress, so a new leader simply searches again. Not
 /// thread-safe. See decision 58.
@@ -116,6 +120,8 @@ public final class ChunkRewriter {
       return;
     }
     skippedUntilNanos.values().removeIf(until -> startNanos - until >= 0);
+    // Some versions are still backing off, so tell the background task's monitor that this step
+    // doesn't clear their earlier failures.
     if (!skippedUntilNanos.isEmpty()) {
       DutyRun.skipped();
     }
@@ -171,6 +177,8 @@ public final class ChunkRewriter {
             group(version, policy, volumes)
                 .filter(it -> !skippedUntilNanos.containsKey(it))
                 .orElse(null);
+        // After MAX_VERSIONS, start no new groups, but keep adding to the existing ones so that
+        // copies stay together. A group holds at most one page of versions.
         if (group != null
             && (found < MAX_VERSIONS || groups.containsKey(group))
             && groups.getOrDefault(group, List.of()).size() < Limits.PAGE_ENTRIES) {
@@ -196,6 +204,8 @@ public final class ChunkRewriter {
     return volumes.getOrDefault(extent.chunk().volume(), Set.of()).contains(policy);
   }
 
+  /// Rewrites the chunks that a group of versions shares, reading them through the first version.
+  /// Stops early if the bucket's policy changes again.
   private void rewrite(
       StoragePolicy policy, List<ObjectRef> versions, Map<VolumeId, Set<StoragePolicy>> volumes) {
     ObjectRef ref = versions.getFirst();
@@ -255,6 +265,8 @@ public final class ChunkRewriter {
     byte[] bytes = new byte[extent.lengthBytes()];
     open(version, new Manifest(List.of(extent), Optional.empty(), OptionalLong.empty()))
         .read(0, bytes, 0, bytes.length);
+    // Write the extent as a separate piece of the version. The three flags mean: never inline in
+    // the catalog, no MD5, and all copies required.
     ContentWriter writer =
         content.write(
             new VersionWriteSpec(

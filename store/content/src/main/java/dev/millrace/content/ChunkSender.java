@@ -71,6 +71,7 @@ final class ChunkSender {
       }
       abandonAttempt(placement, failures);
       Waits.pause("write", write.recordFailures(Clock.system().paced().nanoTime(), failures));
+      // Restore the plaintext, because the next attempt encrypts it under a new chunk id.
       cipher.decryptInPlace(chunk.awaitEncrypted().buffer());
     }
   }

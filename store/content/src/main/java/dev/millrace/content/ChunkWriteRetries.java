@@ -51,8 +51,10 @@ final class ChunkWriteRetries {
   private enum Cause {
     FULL_VOLUME,
     OLD_LEASE,
-    /// A disk has failed, or a node in this process is stopping.
+    /// A disk has failed, a node in this process is stopping, or another node has returned an
+    /// unexpected error.
     DISK,
+    /// Another node is unreachable, too slow or busy.
     NODE,
     /// The problem is with the chunk or the request, so another volume wouldn't help.
     CHUNK;
@@ -102,6 +104,7 @@ final class ChunkWriteRetries {
     if (staleLease != null && ++staleLeases > MAX_STALE_LEASES) {
       throw staleLease;
     }
+    // Only NODE failures can be left, and only they count toward the write's time limit.
     if (causes.isEmpty()) {
       return staleLease == null ? Duration.ZERO : retries.nextPause();
     }

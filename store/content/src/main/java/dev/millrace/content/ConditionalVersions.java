@@ -46,6 +46,7 @@ final class ConditionalVersions {
         throw e;
       }
     }
+    // The cluster has no atomic command yet: check, add, and check again.
     if (newest(catalog, bucket, key, Optional.empty()).equals(expectedCurrent)) {
       V added = catalog.execute(addCommand);
       var below = new ListRequest.Cursor(key.value(), Optional.of(added.id()));
@@ -57,6 +58,8 @@ final class ConditionalVersions {
     throw NotFoundErrors.changed(bucket, key);
   }
 
+  /// Returns the key's newest version. Versions are listed newest first, so with a cursor this is
+  /// the version just before the cursor's in time.
   private static Optional<VersionId> newest(
       Catalog catalog, BucketName bucket, ObjectKey key, Optional<ListRequest.Cursor> after) {
     ListRequest first = new ListRequest(bucket, key.value(), "", true, after, 1);

@@ -42,6 +42,7 @@ public final class CopySources {
     if (sources.isEmpty()) {
       return;
     }
+    // Several parts may come from the same version. List it once, with the total bytes read.
     Map<VersionId, Source> distinct = new LinkedHashMap<>();
     sources.forEach(source ->
         distinct.merge(
@@ -53,6 +54,8 @@ public final class CopySources {
         ErrorCode.UNSUPPORTED, () -> catalog.execute(new CatalogCommand.ChangeRecords(changes)));
   }
 
+  /// Whether the cluster's data format is at least 11, that of release 0.5. Older formats store
+  /// sources in a different form.
   private static boolean hasFormat11(Catalog catalog) {
     return Failures.tolerating(
         Set.of(ErrorCode.UNSUPPORTED, ErrorCode.HOME_VERSION),

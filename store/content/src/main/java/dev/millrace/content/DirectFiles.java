@@ -89,6 +89,7 @@ public final class DirectFiles implements Files {
     // response is lost.
     PutRequest withVersionId =
         request.as(request.version().orElseGet(() -> new VersionId(parts().ids().timeOrdered())));
+    // If the put stores file attributes, also record whether the file is sparse.
     if (!request.file().equals(FileAttributes.NONE)) {
       withVersionId =
           withVersionId.with(request.file().withSparse(SparseFiles.hasHoles(file.path())));
@@ -125,6 +126,7 @@ public final class DirectFiles implements Files {
     return gateway.openPart(version, range);
   }
 
+  /// Asks for a plan for even a single byte, because only a direct read collects statistics.
   @Override
   public OpenObject openWithStats(ObjectRef ref, ByteRange range) {
     return open(ref, range, 1);

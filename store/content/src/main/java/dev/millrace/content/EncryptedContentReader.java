@@ -265,8 +265,13 @@ final class EncryptedContentReader implements ContentReader {
     private final byte @Nullable [] lentFrame;
 
     private final Deque<Fetch> fetches = new ArrayDeque<>();
+
+    /// The ciphertext buffers that this transfer holds, but no fetch is using.
     private final Deque<byte[]> idle = new ArrayDeque<>();
+
+    /// The first piece that hasn't been requested yet, or null if all have been.
     private @Nullable Piece next;
+
     private boolean readAhead;
 
     Window(long position, long length) {
@@ -290,6 +295,8 @@ final class EncryptedContentReader implements ContentReader {
       }
     }
 
+    /// Starts fetches for as long as there are buffers. Without read-ahead, creating a [Fetch] runs
+    /// it on this thread, so timing the constructor shows whether fetches are slow.
     private void fill() {
       for (Piece piece = next; piece != null && hasBufferFor(piece); piece = next) {
         long begin = clock.nanoTime();
@@ -308,6 +315,8 @@ final class EncryptedContentReader implements ContentReader {
       return !idle.isEmpty();
     }
 
+    /// Whether the window may take another buffer. Beyond `DISK_WINDOW`, it grows only while memory
+    /// is plentiful, and further for a chunk on another node than for a local one.
     private boolean mayGrow(Piece piece) {
       return fetches.size() < DISK_WINDOW
           || (pool.hasPlenty()
@@ -360,6 +369,7 @@ final class EncryptedContentReader implements ContentReader {
 
   /// The unit of one fetch: a byte range within one extent, which determines the frames to read.
   ///
+  /// @param index the extent's index in the content
   /// @param from the offset of the first wanted byte within the extent
   private record Piece(int index, Extent extent, int from, int length) {
     int firstFrame() {
@@ -375,6 +385,7 @@ final class EncryptedContentReader implements ContentReader {
     }
   }
 
+  /// Returns how many frames a range touches, but no more than the eight of one piece.
   private static int framesSpanned(long position, long length) {
     long frames =
         (position % Limits.FRAME_BYTES + length + Limits.FRAME_BYTES - 1) / Limits.FRAME_BYTES;
@@ -388,6 +399,7 @@ final class EncryptedContentReader implements ContentReader {
   /// The index of the extent that contains `position`.
   private int indexAt(long position) {
     int found = Arrays.binarySearch(starts, position);
+    // Without an exact match, `-found - 1` is the first extent that starts after `position`.
     return found >= 0 ? found : -found - 2;
   }
 
@@ -397,6 +409,9 @@ final class EncryptedContentReader implements ContentReader {
     return piece(index, position, end, encrypted);
   }
 
+  /// Returns the piece that starts at `position`, or null if that is at or past `end`. The piece
+  /// stops at the first of three limits: the last frame that fits in `encrypted`, the end of the
+  /// extent, and `end`.
   private @Nullable Piece piece(int index, long position, long end, byte[] encrypted) {
     if (position >= end) {
       return null;

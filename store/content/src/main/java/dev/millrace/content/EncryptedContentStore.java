@@ -115,9 +115,11 @@ public final class EncryptedContentStore implements ContentStore {
     this.access = new FullAccess(catalog, keys, transfers, Optional.empty());
   }
 
+  /// Creates the resources that all writers share.
   static EncryptedContentWriter.Parts parts(BufferPool pool, IdSource ids, ActiveWriters writers) {
-    // Limit the chunks that are sent while they are still being filled, because each receiving node
-    // has only about half this much memory for the chunks of all writers.
+    // Chunks that are sent while they are still being filled may use a quarter of the pool's
+    // budget. They are limited because each receiving node has only about half as much memory as
+    // the pool for the chunks of all writers.
     int earlyFrames = (int) (pool.ceilingBytes(BufferPool.Size.SMALL) / 4 / Limits.FRAME_BYTES);
     ThreadPoolExecutor md5 = newMd5Pool(Runtime.getRuntime().availableProcessors());
     return new EncryptedContentWriter.Parts(pool, ids, md5, writers, new Semaphore(earlyFrames));

@@ -154,6 +154,8 @@ final class EncryptedContentWriter implements ContentWriter {
       dispatch(current, false, false);
     }
     int restBytes = Math.clamp(expectedBytes - sentBytes, 0, Limits.CHUNK_BYTES);
+    // Send the next chunk early only if the stream is known to exceed one MEDIUM buffer, and the
+    // chunk is large enough to be relayed from node to node. On success, this sets `buffer`.
     if (expectedBytes > Size.MEDIUM.bytes()
         && restBytes > ReplicaWriter.MAX_DIRECT_BYTES
         && inFlight.wantsEarlyChunk()) {
@@ -172,7 +174,11 @@ final class EncryptedContentWriter implements ContentWriter {
     return fresh;
   }
 
-  /// Starts an early chunk, if the memory for one is available without waiting.
+  /// Starts an early chunk, if the memory for one is available without waiting. A chunk over 1 MiB
+  /// also needs permits from [Parts#earlyFrames]. If it can't get the permits or the buffer, a
+  /// short stream falls back to an early chunk of 1 MiB, and a longer stream gets no early chunk.
+  ///
+  /// @param restBytes the bytes that the stream has left, up to the size of a full chunk
   private void beginEarly(int restBytes) {
     Size size = Size.of(EncryptedChunk.frameCount(restBytes));
     int held = size.frames() > Size.MEDIUM.frames() ? size.frames() : 0;
@@ -243,6 +249,7 @@ final class EncryptedContentWriter implements ContentWriter {
   private void digestAhead(byte[] target) {
     if (earlyChunk != null) {
       ChunkFill fill = earlyChunk.sized().fill();
+      // Only whole frames become ready, and the last frame is held back until `dispatch`.
       int ready = Math.min(filledBytes / Limits.FRAME_BYTES, fill.frames() - 1);
       if (ready * Limits.FRAME_BYTES > digestedBytes) {
         digest(target, ready * Limits.FRAME_BYTES, () -> fill.setReadyFrames(ready));
@@ -366,7 +373,8 @@ final class EncryptedContentWriter implements ContentWriter {
     byte[] held = buffer;
     buffer = null;
     if (held != null && md5 != null) {
-      // Wait until the MD5 thread has finished reading the buffer.
+      // Wait until the MD5 thread has finished reading the buffer, by queueing an empty range
+      // behind its work.
       FutureTask<Boolean> md5Finished = new FutureTask<>(() -> true);
       md5.add(held, filledBytes, filledBytes, md5Finished);
       UninterruptibleWaits.forEnd(md5Finished);

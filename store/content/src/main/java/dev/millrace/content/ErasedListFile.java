@@ -42,6 +42,8 @@ public record ErasedListFile(Catalog catalog, ContentStore content, IdSource ids
 
   /// Rewrites the file if the catalog's list has entries that haven't been copied to it yet.
   public void update() {
+    // This flag record exists while the catalog has such entries. It is deleted at the end, unless
+    // it has changed in the meantime.
     Optional<StoredRecord> uncopiedFlag =
         catalog.query(new CatalogQuery.GetRecord(ErasedList.UNCOPIED, ""));
     if (uncopiedFlag.isEmpty()) {
@@ -62,6 +64,8 @@ public record ErasedListFile(Catalog catalog, ContentStore content, IdSource ids
   }
 
   private void write(ErasedList list) {
+    // The last four arguments mean: a single piece, never inline in the catalog, with an MD5, and
+    // accepted with fewer copies than the policy requires.
     var writeSpec =
         new VersionWriteSpec(
             BucketName.CATALOG,

@@ -62,6 +62,10 @@ public final class GatewayPlans implements Plans {
   /// file.
   private record IssuedPlacement(ChunkAllocator.Placement placement, ChunkPosition position) {}
 
+  /// An open write plan.
+  ///
+  /// @param issuedPlacements the chunks handed out to the client, except those that it has reported
+  ///   as failed. They become the file at the commit
   private record Write(
       PutRequest request,
       VersionWriteSpec writeSpec,
@@ -138,7 +142,9 @@ public final class GatewayPlans implements Plans {
                 holders(
                     volume, Access.toAllChunks(Access.Operation.READ, volume.id(), volume.epoch())))
             .toList();
-    store.retain(version); // Renewals are the only sign of this reader.
+    // Keep the version's chunks from being freed. The client reads them from the storage nodes, so
+    // its requests for a plan are the only sign that it is still reading.
+    store.retain(version);
     return new Plans.ReadPlan(
         ObjectInfo.of(version),
         store.unwrappedKeyBytes(version.stored().readableKey()),
@@ -154,6 +160,8 @@ public final class GatewayPlans implements Plans {
     }
   }
 
+  /// Returns the address and a pass for each node that stores a volume. A node without a known
+  /// address is left out of a read, but fails a write, which must reach every node.
   private Plans.Holders holders(Volume volume, Access access) {
     if (volume.striped()) {
       throw new MillraceException(
@@ -282,6 +290,8 @@ public final class GatewayPlans implements Plans {
         .toList();
   }
 
+  /// Whether the chunks are numbered from 0, follow each other without gaps or overlaps, and only
+  /// the final one is marked as the last.
   private static boolean formContiguousFile(List<IssuedPlacement> chunks) {
     long offset = 0;
     for (int i = 0; i < chunks.size(); i++) {

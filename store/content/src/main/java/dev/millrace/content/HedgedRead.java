@@ -110,6 +110,8 @@ final class HedgedRead {
               Math.max(minWaitNanos, replicaSelector.hedgeDelayNanos(newest.member)),
               TimeUnit.NANOSECONDS);
       if (done == null) {
+        // A hedge needs the selector's permission, which rations hedges, and a buffer of its own.
+        // If it can't start, check again later, with a minimum wait so that this loop doesn't spin.
         Optional<byte[]> spare =
             replicaSelector.tryAcquireHedge(newest.member, newest.context.progress().silentNanos())
                 ? pool.tryAcquire(BufferPool.Size.of(request.run().frameCount()))
@@ -125,6 +127,8 @@ final class HedgedRead {
     return done != null ? done : ended.take();
   }
 
+  /// Passes a finished attempt's frames to the consumer. Returns false if the attempt failed, or
+  /// the consumer found the frames corrupt.
   private boolean accept(Attempt done) {
     running.remove(done);
     try {
@@ -132,6 +136,7 @@ final class HedgedRead {
         failed(done, MemberFailure.reason(done.failure));
         return false;
       }
+      // Stop the other attempts first, because one of them may be writing to the request's buffer.
       cancelRunning();
       if (done.bufferIsFromPool) {
         System.arraycopy(done.buffer, 0, request.encrypted(), 0, done.length);

@@ -16,6 +16,8 @@ import java.io.InputStream;
 record ImportedPut(
     Files.PutRequest request, S3Attributes.Imported imported, VersionWriteSpec writeSpec) {
   ObjectInfo store(InputStream body, VersionCommits commits) {
+    // The ETag of a multipart upload is computed from the MD5s of its parts, so it can be verified
+    // only if the part sizes are known.
     boolean inParts = !imported.partBytes().isEmpty();
     var parts = new PartsDigest(body, imported.partBytes());
     ContentWriter.Written written =

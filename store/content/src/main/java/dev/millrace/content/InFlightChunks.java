@@ -85,6 +85,7 @@ final class InFlightChunks {
           Extent extent = null;
           MillraceException error = null;
           try {
+            // An early chunk starts to go out with its first frame. Others wait until complete.
             sized.fill().await(sized.early() ? 1 : sized.fill().frames());
             throwIfFailed();
             extent = sender.send(sized);

@@ -35,7 +35,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Places one writer's chunks in volumes leased from the leader. Thread-safe.
+/// Places one writer's chunks in volumes leased from the leader. A volume is a group of chunks
+/// stored on the same nodes (its *members*), and a lease allows writing to it for a limited time.
+/// Thread-safe.
 ///
 /// A writer stays on the same volume for each 64 MiB of a file, so that a job's task can find its
 /// whole input on one node. On a standalone node, each chunk goes to the next volume instead, to
@@ -150,6 +152,8 @@ final class LeasedChunkAllocator implements ChunkAllocator {
   @GuardedBy("this")
   private VolumeLease newLease(ChunkPosition position, Set<NodeId> avoid) {
     Bucket bucket = bucket();
+    // Concurrent writers of single small chunks share a volume, so that their chunks can share
+    // requests and disk syncs.
     VolumeLease fresh =
         position.sole() && position.plainBytes() <= Limits.FRAME_BYTES
             ? parts.leases().openShared(bucket.policy(), avoid)
@@ -175,6 +179,7 @@ final class LeasedChunkAllocator implements ChunkAllocator {
   @Override
   public void failed(Placement placement, Map<NodeId, ErrorCode> reasons) {
     access.free(List.of(placement.id()));
+    // `reportFailure` takes a lease, so build an already expired one for the placement's volume.
     VolumeLease ended =
         new VolumeLease(
             placement.volume(), Clock.system().nanoTime(), Optional.empty(), OptionalLong.empty());

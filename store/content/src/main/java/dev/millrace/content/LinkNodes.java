@@ -41,6 +41,10 @@ import java.util.stream.Stream;
 /// lists the file's chunks and their nodes, and only nodes that accept a connection are used. The
 /// plan's access tokens (*passes*) last only seconds, so all of them are renewed when a node
 /// refuses one. Thread-safe.
+///
+/// The download itself is done by the ordinary `EncryptedContentReader`. This class supplies, from
+/// the plan, what that reader otherwise gets from the cluster: connections ([StorageNodes]), access
+/// tokens ([Grants]) and each volume's nodes ([VolumeRows]).
 public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCloseable {
   private static final int CONNECTS_AT_A_TIME = 64;
 
@@ -81,6 +85,8 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
     plan.chunks().forEach(this::registerChunk);
   }
 
+  /// Collects the passes for the nodes that store or cache each chunk, except for *silent* nodes,
+  /// which the cluster's leader isn't hearing from.
   private static Map<Scope, Plans.Pass> passesOf(LinkPlan plan) {
     Map<Scope, Plans.Pass> passes = new HashMap<>();
     for (LinkPlan.Chunk chunk : plan.chunks()) {
@@ -110,7 +116,8 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
     }
   }
 
-  /// Reads from the nodes of a plan. Implements [LinkPlan.Reader#read].
+  /// Writes the file's bytes from the offset `from` to the end of the plan. If the nodes don't
+  /// deliver, it stops early without throwing. Implements [LinkPlan.Reader#read].
   public static ReadStats read(
       LinkPlan plan, Supplier<LinkPlan> fetchNewPlan, long from, OutputStream sink) {
     try (LinkNodes nodes = new LinkNodes(plan, fetchNewPlan)) {
@@ -181,7 +188,9 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
       passes.putAll(passesOf(fetchNewPlan.get()));
     } catch (MillraceException e) {
       if (Thread.currentThread().isInterrupted()) {
-        throw e; // A hedge won. The next request will renew.
+        // This request was cancelled because a duplicate sent to another node (a hedge) finished
+        // first. The next request will renew.
+        throw e;
       }
       // Without passes, the direct read stops. The gateway then sends the bytes or reports the
       // error.

@@ -133,6 +133,8 @@ public final class LocalFiles implements Files {
     FileAttributes file = request.file();
     Written written;
     if (body instanceof FileBody local && !file.equals(FileAttributes.NONE)) {
+      // Record whether the file is sparse. Asking the file system is slow, so do it only if a block
+      // of zeros was read.
       SparseFiles.ZeroWatch watched = new SparseFiles.ZeroWatch(body);
       written = new BodyCopy(request).write(watched, writer);
       file = file.withSparse(watched.zerosSeen() && SparseFiles.hasHoles(local.path()));
@@ -235,6 +237,7 @@ public final class LocalFiles implements Files {
     List<Volume> volumes = new ArrayList<>(located.volumes());
     NavigableSet<VolumeId> absent = new TreeSet<>(located.absent());
     while (!absent.isEmpty()) {
+      // The listing starts after a given id, so pass the id just below the first absent volume.
       long before = absent.first().value() - 1;
       Optional<VolumeId> after = before == 0 ? Optional.empty() : Optional.of(new VolumeId(before));
       Page<Volume> page = catalog.query(new CatalogQuery.ListVolumes(after));
@@ -286,6 +289,8 @@ public final class LocalFiles implements Files {
     LocatedVersion located = locateOrRetained(ref);
     StoredVersion version = requireStored(ref, located.version());
     if (range.resolve(version.sizeBytes()).length() < version.sizeBytes()) {
+      // The caller is likely to return for more, so keep the version readable even if it is
+      // destroyed in the meantime.
       content.retain(version);
     }
     return open(version, located.volumes(), range);
@@ -325,6 +330,8 @@ public final class LocalFiles implements Files {
         () -> content.retain(version));
   }
 
+  /// Wraps a reader so that it continues with the version's new chunks if a change of storage
+  /// policy replaces the old ones during the read.
   ContentReader followingRewrites(StoredVersion version, ContentReader first) {
     return new RewriteAwareReader(catalog, content, version, first);
   }
@@ -363,6 +370,7 @@ public final class LocalFiles implements Files {
       if (last || !versions.isEmpty()) {
         return new Page<>(versions, last);
       }
+      // Every version on this page was destroyed after it was listed, so try the next page.
       cursor = page.next();
     }
   }
@@ -405,6 +413,7 @@ public final class LocalFiles implements Files {
   @Override
   public ObjectInfo move(ObjectRef current, BucketName bucket, ObjectKey key) {
     StoredVersion source = find(current);
+    // Move in one catalog command if possible, and otherwise copy and then delete.
     return copies
         .move(source, bucket, key)
         .orElseGet(() -> Files.super.move(ObjectRef.of(source), bucket, key));

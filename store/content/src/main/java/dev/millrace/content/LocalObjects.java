@@ -84,6 +84,8 @@ record LocalObjects(
     QuotaCheck.requireWithinQuota(catalog, object.bucket(), object.key(), body.lengthBytes());
     VersionId id = newId();
     Stored description = describe(object);
+    // The last four arguments mean: a single piece, inline in the catalog if it is tiny, with an
+    // MD5, and accepted with fewer copies than the policy requires.
     var writeSpec =
         new VersionWriteSpec(
             object.bucket(), object.key(), id, description.key(), 0, true, true, false);
@@ -164,6 +166,7 @@ record LocalObjects(
   public ObjectInfo copy(ObjectRef source, NewObject object, ObjectCondition condition) {
     StoredVersion from = files.find(source);
     ObjectDetails before = from.stored().details();
+    // Fails if the source is encrypted with a customer-provided key, since none is supplied here.
     before.encryption().require(Optional.empty());
     Check.that(object.customerKey().isEmpty(), "a copy by reference with a customer's key");
     VersionId id = newId();

@@ -52,8 +52,9 @@ final class MemberLatencies {
 
   /// Compares the times that the members took to store one chunk, and marks the slow ones.
   ///
-  /// @param chained whether each member received the chunk from its predecessor, and so couldn't
-  ///   finish before it
+  /// @param chained whether each member received the chunk from its predecessor in the list, and so
+  ///   couldn't finish before it. Each member is then compared with its predecessor instead of with
+  ///   the fastest member, so that one slow member doesn't make those after it look slow
   void markSlowMembers(long nowNanos, List<Map.Entry<NodeId, Long>> tookNanos, boolean chained) {
     long baselineNanos = tookNanos.stream().mapToLong(Map.Entry::getValue).min().orElse(0);
     for (Map.Entry<NodeId, Long> took : tookNanos) {

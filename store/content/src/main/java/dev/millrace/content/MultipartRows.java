@@ -226,6 +226,8 @@ public final class MultipartRows {
                   .map(bucket -> bucket.id() + "/")
                   .toList();
       for (StoredRecord record : page.entries()) {
+        // If the upload's bucket still exists, keep its parts. Otherwise delete its record, and
+        // leave its folder in `folders` to be destroyed below.
         if (buckets.stream().anyMatch(record.key()::startsWith)) {
           folders.remove(folder(listed(record).id()));
         } else {

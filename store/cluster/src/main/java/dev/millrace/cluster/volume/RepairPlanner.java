@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /// or refills them. The planner works from a snapshot of the cluster and keeps no state between
 /// plans, so a new leader has nothing to resume. Not thread-safe. See decision 29.
 ///
-/// A volume's members are chosen in this order, one per failure domain:
+/// A volume's members are chosen in this order, one per failure domain (machine, rack or zone):
 ///
 /// 1. current members that can stay, including lost ones that may still return;
 /// 2. strays, which are not members but already hold most of its chunks;
@@ -54,6 +54,9 @@ final class RepairPlanner {
 
   private final StorageHosts hosts;
   private final StripePlanner stripePlanner;
+
+  // What the running and the already planned moves take from each node: disk space, and the number
+  // of moves that the node sends and receives. A move's sender is the first of its sources.
   private final Map<NodeId, Long> reservedBytes = new HashMap<>();
   private final Map<NodeId, Integer> sending = new HashMap<>();
   private final Map<NodeId, Integer> receiving = new HashMap<>();
@@ -153,14 +156,21 @@ final class RepairPlanner {
           ? Optional.empty()
           : stripePlanner.move(status);
     }
+    // A replicated volume whose copies are in order may still need converting to erasure coding,
+    // or have leftover shards to delete.
     return planReplicatedMove(status).or(() -> stripePlanner.move(status));
   }
 
   /// Plans the move of a replicated volume. Nothing is planned until every member is either lost,
-  /// or ready with a census of its chunks. Current members are kept in addition to the ideal ones
-  /// if they are needed to reach the target, may hold the last copy of a chunk, or are ready while
-  /// the ideal members aren't all reliable. Copies are dropped only if the ideal members reach the
-  /// target and are all reliable.
+  /// gone, or ready with a census (a check of which chunks it has).
+  ///
+  /// The new member list starts as the [#idealMembers]. Other copies are deleted only if those
+  /// nodes reach the policy's target number of copies and each passes [#isReliable]. A current
+  /// member that isn't ideal stays on the list in three cases:
+  ///
+  /// - the list is still shorter than the target;
+  /// - the member may hold the last copy of a chunk;
+  /// - the member is ready, and the ideal members don't yet allow copies to be deleted.
   private Optional<VolumeMove> planReplicatedMove(VolumeStatus status) {
     List<StorageHost> members = hosts.members(status.volume());
     List<StorageHost> sources = sources(status);
@@ -214,6 +224,8 @@ final class RepairPlanner {
         && members.stream().allMatch(StorageHost::takesWrites);
   }
 
+  /// Builds the move that gives a replicated volume these members. Chunks are sent to each new
+  /// member, and to each current member that can stay but lacks chunks that could be copied to it.
   private VolumeMove moveToMembers(
       VolumeStatus status,
       StoragePolicy policy,
@@ -238,6 +250,8 @@ final class RepairPlanner {
         Optional.empty());
   }
 
+  /// Returns the nodes that the volume can be copied from, most complete first. Ties go to a node
+  /// without network or disk trouble, and then to the node that is sending the fewest moves.
   private List<StorageHost> sources(VolumeStatus status) {
     return hosts.holders(status.volume()).stream()
         .filter(host -> host.ready() && status.censusOfCopy(host).isPresent())
@@ -259,7 +273,8 @@ final class RepairPlanner {
     if (StorageHosts.domains(staying) >= hosts.targetCopies(policy)) {
       return hosts.spreadOverDomains(policy, staying);
     }
-    // Seed with the volume's id, so that successive plans make the same choice.
+    // Seed with the volume's id, so that successive plans make the same choice. The sort then puts
+    // nodes that already hold part of the volume first, and busy nodes after their idle equals.
     Stream<StorageHost> others =
         hosts.shuffledByFreeSpace(new SplittableRandom(status.id().value())).stream()
             .filter(allowed)
@@ -323,6 +338,8 @@ final class RepairPlanner {
     List<StorageHost> members = hosts.members(volumeRecord);
     List<StorageHost> next = members.stream().map(host -> host.equals(from) ? to : host).toList();
     long bytes = hosts.bytes(volumeRecord.id());
+    // Move only a healthy volume, and never into fewer failure domains. The last condition requires
+    // that `to` is still emptier than `from` after the move.
     boolean useful =
         volumeRecord.state() == Volume.State.SEALED
             && members.contains(from)

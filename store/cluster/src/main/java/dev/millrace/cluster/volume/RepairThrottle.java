@@ -23,6 +23,8 @@ final class RepairThrottle {
   private final long bytesPerSecond;
   private final Predicate<NodeId> isBusy;
 
+  /// For each node, the time until which its sending bandwidth is booked. Its next transfer may
+  /// start then. `receivedUntilNanos` is the same for receiving.
   @GuardedBy("this")
   private final Map<NodeId, Long> sentUntilNanos = new HashMap<>();
 
@@ -64,6 +66,8 @@ final class RepairThrottle {
     }
   }
 
+  /// Books `nanos` of a node's time after its earlier bookings, and returns how many nanoseconds
+  /// remain until the new booking starts.
   private static long reserve(Map<NodeId, Long> until, NodeId node, long nowNanos, long nanos) {
     long wait = Math.max(0, until.getOrDefault(node, nowNanos) - nowNanos);
     until.put(node, nowNanos + wait + nanos);

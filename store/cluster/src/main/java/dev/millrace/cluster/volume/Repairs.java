@@ -54,8 +54,10 @@ final class Repairs {
   ///   with the lowest value goes first
   private record Waiting(int safety, VolumeId volume, long bytes) {}
 
+  /// The totals of the waiting moves, published for [#progress].
   private record Backlog(int volumes, long bytes) {}
 
+  /// A volume's number of consecutive failures, the end of its back-off, and the latest error.
   private record RetryState(int count, long untilNanos, String reason) {}
 
   private final Catalog catalog;
@@ -72,7 +74,11 @@ final class Repairs {
   private final Set<Waiting> byUrgency =
       new TreeSet<>(Comparator.comparingInt(Waiting::safety).thenComparing(Waiting::volume));
   private long waitingBytes;
+
+  /// Whether more than half of the storage nodes disappeared at once and are still lost. That is
+  /// treated as a network fault, and no move is started while it lasts.
   private boolean networkFault;
+
   private volatile Backlog backlog = new Backlog(0, 0);
 
   Repairs(
@@ -91,6 +97,9 @@ final class Repairs {
     this.clock = clock;
   }
 
+  /// Examines the volumes that are due, and starts the work that they need on `threads`. A volume
+  /// whose state must change, or that has a member to fence, gets that first. The others go to the
+  /// planner, whose moves either start now or join the waiting list.
   void step(Executor threads) {
     volumeTable.load();
     if (networkFault != memberRegistry.suspectsNetworkFault()) {
@@ -104,7 +113,8 @@ final class Repairs {
     List<VolumeStatus> plannable = new ArrayList<>();
     for (VolumeStatus status : idle) {
       Volume.State state = VolumeLifecycle.targetState(status, hosts);
-      // A member that can't be fenced must not keep the volume from being repaired.
+      // Skip the fencing if the last work on this volume failed. Otherwise, a member that can't be
+      // fenced would keep the volume from ever reaching the planner and being repaired.
       boolean fence =
           !retries.containsKey(status.id())
               && !VolumeLifecycle.unfencedMembers(status.volume(), hosts).isEmpty();
@@ -128,6 +138,7 @@ final class Repairs {
       active.put(move.volume(), repair);
       start(threads, move.status().volume(), repair::run, () -> active.remove(move.volume()));
     }
+    // Forget the failures of volumes whose back-off is over and for which no move is running.
     plannable.stream()
         .map(VolumeStatus::id)
         .filter(id -> !active.containsKey(id) && !isBackingOff(id))
@@ -173,6 +184,8 @@ final class Repairs {
 
   /// Moves a volume to a state that accepts no writes, and fences its members.
   private void closeAndFence(Volume before, Volume.State state, StorageHosts hosts) {
+    // The catalog record needs no change if it already has this state, and no node has seen a
+    // higher epoch (the record's version number).
     boolean same = state == before.state() && hosts.highestEpoch(before.id()) <= before.epoch();
     Volume volumeRecord =
         same ? before : volumeTable.advance(before.next(state, before.members()), hosts);

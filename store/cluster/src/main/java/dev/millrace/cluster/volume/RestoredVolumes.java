@@ -39,6 +39,8 @@ final class RestoredVolumes implements VolumeRestorer {
           .forEach(host -> storage.requestInventory(host.id()));
       StorageHosts hosts = storage.hosts();
       Volume before = volumeTable.find(volume).orElseThrow().volume();
+      // The catalog record says CLOSED, so that ordinary writers get no lease on the volume. Only
+      // the members open it, for `writer`.
       Volume open =
           volumeTable.advance(
               before.next(Volume.State.CLOSED, members(before, bytes, hosts)), hosts);
@@ -58,6 +60,8 @@ final class RestoredVolumes implements VolumeRestorer {
   /// have some of the chunks.
   private static List<NodeId> members(Volume volumeRecord, long bytes, StorageHosts hosts) {
     VolumeRequirement requirement = VolumeRequirement.of(volumeRecord.policy(), Set.of(), hosts);
+    // Each member stores the whole volume, or 1/k of it under erasure coding with k data shards.
+    // What a node already holds of the volume counts toward the space that it needs.
     List<StorageHost> hostsWithSpace =
         hosts.where(host ->
             host.usableBytes() + host.holding(volumeRecord).map(Inventory.Holding::bytes).orElse(0L)

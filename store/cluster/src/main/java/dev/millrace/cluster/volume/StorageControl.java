@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /// The leader's interface to the storage nodes. It polls their *inventories* (the lists of their
 /// disks and volumes), sends them requests, and tracks how reliable each node is. When something
-/// changes, it marks ("touches") the affected volumes in the [VolumeTable], so that they are
+/// changes, it marks the affected volumes as changed in the [VolumeTable], so that they are
 /// examined again. Thread-safe.
 final class StorageControl {
   private static final Logger LOG = LoggerFactory.getLogger(StorageControl.class);
@@ -157,6 +157,7 @@ final class StorageControl {
     }
   }
 
+  /// Marks each volume in `one` as changed if `other` lacks it or describes it differently.
   private void markDifferingVolumes(Inventory one, Inventory other) {
     one.volumes()
         .forEach((stored, holding) -> {

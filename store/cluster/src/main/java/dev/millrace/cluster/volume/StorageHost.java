@@ -59,6 +59,7 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
     return presence == Presence.LOST || presence == Presence.GONE;
   }
 
+  /// Whether the node is in service, rather than drained or being drained.
   boolean serving() {
     return member.standing() == Standing.SERVING;
   }

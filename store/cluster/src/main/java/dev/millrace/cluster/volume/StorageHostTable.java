@@ -33,8 +33,13 @@ final class StorageHostTable {
 
   private static final class Row {
     private Optional<Inventory> inventory = Optional.empty();
+
+    /// When the node was last READY.
     private long readyNanos;
+
+    /// When the node was last neither LOST nor GONE.
     private long presentNanos;
+
     private long backOffEndNanos;
     private int failures;
 
@@ -93,6 +98,8 @@ final class StorageHostTable {
       row.readyNanos = now;
       return Presence.READY;
     }
+    // Writers don't wait for a node whose next back-off would outlast their wait, which is the case
+    // after three consecutive failures.
     boolean brief =
         now - row.readyNanos < scaleForLoad.apply(WRITER_WAIT).toNanos()
             && backOff(row).compareTo(WRITER_WAIT) < 0;
@@ -123,6 +130,7 @@ final class StorageHostTable {
   /// writers have already waited for it, and each further attempt would cost them as long.
   void recordTimeout(long now, NodeId node) {
     Row row = row(now, node);
+    // Skip ahead to a back-off longer than WRITER_WAIT, which `presence` treats as AWAY.
     row.failures = Math.max(row.failures, MAX_DOUBLINGS - 1);
     recordFailure(now, node);
   }

@@ -26,11 +26,16 @@ import org.jspecify.annotations.Nullable;
 /// An immutable snapshot of all storage nodes, with methods that work out what a storage policy
 /// requires of them. Data is stored in *volumes*, which are groups of chunks. A volume's *members*
 /// are the nodes that should store it, and each holds one *part*: a full copy, or one shard of each
-/// erasure-coded stripe.
+/// erasure-coded stripe. A *failure domain* is a machine, rack or zone whose nodes could fail
+/// together.
 final class StorageHosts {
   private final Map<NodeId, StorageHost> hosts = new LinkedHashMap<>();
   private final int domains;
+
+  /// The nodes that can't reach each other, have a very slow link, or have an unresponsive disk.
   private final Partitions partitions;
+
+  /// The snapshot from which [#seenBy] derived this one, or null if this is the leader's own view.
   private final @Nullable StorageHosts unadjusted;
 
   /// The shards that the nodes hold, by the volume that they belong to. Built on first use.
@@ -63,6 +68,7 @@ final class StorageHosts {
         : reached;
   }
 
+  /// Returns a snapshot in which the matching nodes are marked AWAY, unless they are lost or gone.
   private StorageHosts without(Predicate<NodeId> away) {
     if (hosts.keySet().stream().noneMatch(away)) {
       return this;
@@ -177,6 +183,7 @@ final class StorageHosts {
         .orElse(0);
   }
 
+  /// Returns the size of the largest full copy of a volume, or 0 if no node has one.
   long bytes(VolumeId volume) {
     return highest(volume, Inventory.Holding::bytes);
   }

@@ -188,6 +188,7 @@ final class StorageProblems {
   }
 
   /// Reports overdue scrubs (integrity checks), which keep the ledger's figures provisional.
+  /// Reports nothing unless the ledger is `counting`.
   private static Optional<Problem> overdueScrubs(Ledger.Reading reading, StorageHosts hosts) {
     boolean any =
         hosts.where(_ -> reading.counting()).stream()

@@ -15,7 +15,8 @@ import java.util.List;
 record StripeMove(
     Volume next, List<VolumePart> filled, List<VolumePart> sources, List<VolumePart> dropped) {
   /// Returns the parts of `next` that must be complete before a surplus `part` can be deleted:
-  /// those that store the same data, or all parts if none does.
+  /// those that store the same data, or all parts if none does. For example, an old shard 1 is
+  /// replaced by the member at position 1, while a full copy is replaced by all shards together.
   static List<VolumePart> replacementsFor(Volume next, VolumePart part) {
     List<VolumePart> members = VolumePart.of(next);
     List<VolumePart> alike =

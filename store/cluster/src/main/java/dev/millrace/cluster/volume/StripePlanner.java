@@ -79,6 +79,7 @@ final class StripePlanner {
   /// *settled* in its current epoch, which means that no writer can still commit a chunk to it.
   private boolean mayConvert(VolumeStatus status, StoragePolicy next) {
     StoragePolicy now = status.volume().policy();
+    // A policy survives the loss of as many members as it has beyond those that a read needs.
     boolean lower =
         hosts.targetCopies(next) - next.needed() < hosts.targetCopies(now) - now.needed();
     return status.unreadableCount() == 0
@@ -92,6 +93,8 @@ final class StripePlanner {
         .anyMatch(host -> host.presence() == StorageHost.Presence.LOST);
   }
 
+  /// Goes through the positions in the stripe. A member that can stay is filled if it lacks shards.
+  /// Any other position gets a new member, if there is a suitable node and a source for its shards.
   private Optional<VolumeMove> repair(VolumeStatus status) {
     Volume volume = status.volume();
     if (!(volume.policy() instanceof StoragePolicy.Erasure policy)) {
@@ -99,6 +102,8 @@ final class StripePlanner {
     }
     List<NodeId> members = new ArrayList<>(volume.members());
     List<VolumePart> filled = new ArrayList<>();
+    // A member's index in the list is its position, so the list can't have gaps. The loop therefore
+    // ends at the first vacant position for which no member could be added.
     for (int index = 0; index < policy.members() && index <= members.size(); index++) {
       Shard shard = new Shard(volume.id(), policy, index);
       Optional<StorageHost> member =
@@ -150,6 +155,8 @@ final class StripePlanner {
         hosts.members(status.volume()).stream()
             .flatMap(host -> status.censusOfCopy(host).stream())
             .toList();
+    // If the member lacks more chunks than are unreadable, at least one of them is readable.
+    // Otherwise, look for a missing chunk of which enough other members have a shard.
     return memberCopy.missingCount() > status.unreadableCount()
         || memberCopy
             .missing()
@@ -159,7 +166,9 @@ final class StripePlanner {
                     >= status.volume().policy().needed());
   }
 
-  /// Whether a new member could obtain any shards, by copying or by decoding.
+  /// Whether a new member could obtain any shards. It can copy them if a ready node holds this
+  /// position's shards. It can decode them if enough members are ready, unless the volume has
+  /// chunks in use and every one of them is unreadable.
   private boolean canSupply(VolumeStatus status, Shard shard) {
     long ready = hosts.members(status.volume()).stream().filter(StorageHost::ready).count();
     return isOnReadyNode(shard)
@@ -218,6 +227,7 @@ final class StripePlanner {
   long partBytes(Volume next) {
     long fullCopyBytes = 0;
     for (VolumePart part : hosts.parts(next.id())) {
+      // With k data shards, a part is 1/k of the size of a full copy.
       int share = Shard.in(part.stored()).map(shard -> shard.policy().data()).orElse(1);
       fullCopyBytes = Math.max(fullCopyBytes, share * hosts.holding(part).orElseThrow().bytes());
     }
@@ -299,6 +309,8 @@ final class StripePlanner {
     return Optional.empty();
   }
 
+  /// Whether a part has the form that a policy stores: a shard of exactly that erasure code, or a
+  /// full copy if the policy is a replication policy.
   private static boolean matchesPolicy(VolumePart part, StoragePolicy policy) {
     return Shard.in(part.stored())
         .map(shard -> shard.policy().equals(policy))

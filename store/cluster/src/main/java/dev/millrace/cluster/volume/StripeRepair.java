@@ -17,8 +17,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Executes one planned repair or conversion of an erasure-coded volume ([StripeMove]), following
-/// the same steps as a [Repair]. An instance is used once, by one thread.
+/// Executes one planned repair or conversion of an erasure-coded volume ([StripeMove]). Like a
+/// [Repair], it stops writes to the volume, copies and verifies the data, changes the member list,
+/// and only then deletes anything. An instance is used once, by one thread.
 ///
 /// A *part* (`VolumePart`) is what one node stores of the volume: one shard of each chunk, or a
 /// full copy. To *fill* a part, its node copies the shards that another node still has, and
@@ -57,7 +58,8 @@ final class StripeRepair {
   /// Fills the new parts, checks them, switches the volume to its new members, and deletes the
   /// parts that are no longer needed.
   ///
-  /// @param volume the volume's catalog record, already closed to writes in a new epoch
+  /// @param volume the volume's catalog record, already closed to writes in a new epoch. The epoch
+  ///   is the record's version number, and nodes reject writes that carry an older one
   /// @param knownUnreadable how many referenced chunks were already known to have too few shards
   void run(Volume volume, int knownUnreadable) {
     move.sources().forEach(part -> Repair.fence(storage, part, volume.epoch()));
@@ -71,6 +73,7 @@ final class StripeRepair {
     StripeSurvey after = StripeSurvey.take(volume.id(), parts, catalog, storage);
     int unreadable = after.referenced().minus(after.readable()).size();
     boolean converts = !move.next().policy().equals(volume.policy());
+    // A repair tolerates the damage that its plan knew about. A conversion tolerates none.
     require(
         unreadable <= (converts ? 0 : knownUnreadable), "more chunks are damaged than was known");
     failed.forEach((part, chunks) -> {
@@ -101,6 +104,8 @@ final class StripeRepair {
   /// @return the chunks that the part should have, but could neither read nor obtain
   private ChunkSet fill(VolumePart part, Volume volume, ChunkSet wanted, StripeSurvey survey) {
     boolean verify = !move.dropped().isEmpty() || !VolumePart.of(volume).contains(part);
+    // A node that is asked to fetch a chunk that it already has reads the chunk, and replaces it if
+    // it is damaged. So to verify the existing chunks, leave them in the set to fetch.
     ChunkSet left =
         wanted
             .intersection(survey.obtainable(part))
@@ -108,6 +113,7 @@ final class StripeRepair {
     VolumeService node = storage.serviceOf(part.node());
     List<VolumePart> others = move.sources().stream().filter(it -> !it.equals(part)).toList();
     storage.open(part, volume.epoch()); // Safe: no writer has a lease for this epoch.
+    // First copy from the nodes that hold the same shards, which needs no decoding.
     for (VolumePart sameShardSource : others) {
       if (sameShardSource.stored().equals(part.stored())) {
         ChunkSet offered = left.intersection(survey.chunksIn(sameShardSource));
@@ -123,6 +129,8 @@ final class StripeRepair {
                                 part.stored(), volume.epoch(), batch, sameShardSource.node())));
       }
     }
+    // Then reconstruct the rest. The node may read from any of `others`. `sourceParts` is only the
+    // estimate of which ones it will use, for throttling.
     List<VolumePart> sourceParts =
         others.stream()
             .filter(it -> !survey.chunksIn(it).isEmpty())
@@ -149,6 +157,8 @@ final class StripeRepair {
       List<VolumePart> sourceParts,
       UnaryOperator<ChunkSet> fetchBatch) {
     StorageHosts hosts = storage.hosts();
+    // Estimate the traffic per chunk: `partBytes` from each source (at least 1, because it is used
+    // as a divisor), and `chunkBytes` from all sources together.
     long partBytes =
         1
             + sourceParts.stream()
@@ -172,6 +182,8 @@ final class StripeRepair {
       ChunkSet failed = fetchBatch.apply(batch);
       sourceParts.forEach(
           source -> throttle.yieldToUsers(startNanos, clock.nanoTime(), source.node(), to.node()));
+      // Count what the node stores: all that it received if it only copied, and otherwise its share
+      // of each chunk under the new policy.
       copiedBytes.addAndGet(
           (batch.size() - failed.size())
               * chunkBytes
@@ -182,8 +194,8 @@ final class StripeRepair {
   }
 
   /// Fails unless a part can safely be deleted. If the part is damaged, its replacements must have
-  /// every referenced chunk. Any chunk that only this part has must be uncommitted. Such a chunk is
-  /// *condemned*, which means that the catalog will refuse to commit it.
+  /// every referenced chunk. Any chunk that only this part has must be uncommitted. This method
+  /// *condemns* such chunks, which means that the catalog will refuse to commit them later.
   private void requireSafeToDelete(
       VolumePart part, Volume next, StripeSurvey before, StripeSurvey after) {
     ChunkSet replaced = after.chunksInAll(StripeMove.replacementsFor(move.next(), part));

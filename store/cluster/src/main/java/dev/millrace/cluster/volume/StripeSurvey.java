@@ -49,6 +49,8 @@ record StripeSurvey(ChunkSet referenced, Map<VolumePart, ChunkSet> held) {
   /// Returns the chunks that have a full copy, or enough shards under one policy.
   ChunkSet readable() {
     ChunkSet readable = ChunkSet.EMPTY;
+    // For each policy, the chunks that exist at each of its shard positions. Full copies are listed
+    // as a single position under AUTO, which needs only one position for a read.
     Map<StoragePolicy, List<ChunkSet>> positions = new HashMap<>();
     for (VolumeId stored : held.keySet().stream().map(VolumePart::stored).distinct().toList()) {
       StoragePolicy policy =
@@ -66,6 +68,8 @@ record StripeSurvey(ChunkSet referenced, Map<VolumePart, ChunkSet> held) {
     return readable().plus(storedAs(part.stored()));
   }
 
+  /// Returns the chunks that any node holds under this local volume id, which stands for one shard
+  /// position or for the full copy.
   private ChunkSet storedAs(VolumeId stored) {
     return held.keySet().stream()
         .filter(part -> part.stored().equals(stored))

@@ -95,6 +95,10 @@ final class VolumeAllocator implements VolumeLeases {
         Optional.of(writer));
   }
 
+  /// Leases one of the suitable open volumes, taking them in turn. If there is none, it opens one.
+  ///
+  /// @param currentRequirement is called again after waiting for the lock, because the nodes may
+  ///   have changed in the meantime
   private VolumeLease open(
       Supplier<VolumeRequirement> currentRequirement, Optional<NodeId> writer) {
     volumeTable.load();
@@ -175,6 +179,7 @@ final class VolumeAllocator implements VolumeLeases {
     }
     return offer(() -> {
       Volume volume = volumeTable.create(requirement.policy(), StorageHosts.ids(members));
+      // A new volume has no chunks, so record that no member lacks any, without asking the nodes.
       volumeTable.recordCensus(
           volume.id(),
           new ChunkSurvey(ChunkSet.EMPTY, Map.of())
@@ -193,6 +198,8 @@ final class VolumeAllocator implements VolumeLeases {
         storage.open(member, volume);
       }
     } catch (MillraceException e) {
+      // The writer can retry if a member failed to open the volume, or if the record was changed
+      // concurrently (PRECONDITION_FAILED). Any other catalog failure is passed on as it is.
       if (volume == null && e.code() != ErrorCode.PRECONDITION_FAILED) {
         throw e;
       }

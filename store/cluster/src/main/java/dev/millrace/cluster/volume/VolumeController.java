@@ -207,6 +207,8 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
         .toList();
   }
 
+  /// Supplies the [Ledger] with the facts that it gets differently in a cluster than on a
+  /// standalone node.
   private final class ClusterScope implements Ledger.Scope {
     private final LeadershipTerm term;
 
@@ -294,8 +296,8 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
   /// Returns the ledger's figures and problems.
   ///
   /// @param recountFirst whether to query the nodes first, and wait until their responses are
-  ///   counted. A volume under repair is counted only afterwards, so the figures may still be
-  ///   `counting`
+  ///   counted. A volume under repair is counted only after the repair, so the figures may still be
+  ///   provisional (`counting`)
   public LedgerReport report(boolean recountFirst) {
     if (recountFirst) {
       for (int attempt = 1; recount().counting() && attempt < MAX_RECOUNTS; attempt++) {

@@ -32,6 +32,7 @@ final class VolumeLifecycle {
       return Volume.State.LOST;
     }
     return switch (status.volume().state()) {
+      // `members` is shorter than the catalog's list if a member was removed from the cluster.
       case OPEN ->
           members.size() == status.volume().members().size()
                   && mayAcceptWrites(status, members, hosts)
@@ -42,6 +43,8 @@ final class VolumeLifecycle {
     };
   }
 
+  /// Whether a volume may be open on these members. It must already have the policy that its file
+  /// versions require, and each member must be writable and not known to lack any chunk.
   private static boolean mayAcceptWrites(
       VolumeStatus status, List<StorageHost> members, StorageHosts hosts) {
     // A replicated volume that is waiting to be erasure-coded must take no new chunks, because they
@@ -66,6 +69,9 @@ final class VolumeLifecycle {
     if (volume.state() == Volume.State.SEALED || !mayAcceptWrites(status, members, hosts)) {
       return List.of();
     }
+    // With all its members, each must be known to have every chunk, or at least report that it
+    // holds the volume. With fewer, the last condition rules out dropping a member that is ready
+    // but takes no writes, such as a full one.
     boolean canReopen =
         members.size() == volume.members().size()
             ? members.stream()

@@ -30,7 +30,8 @@ record VolumeMove(
   }
 
   /// Returns how many failure domains would have to fail for the volume to become unreadable. The
-  /// lower the number, the more urgent the move.
+  /// lower the number, the more urgent the move. For example, it is 2 for a replicated volume with
+  /// complete copies on two machines, and 1 for an `erasure(4,2)` volume with four shards left.
   int failuresUntilLoss() {
     return StorageHosts.domains(sources.stream().filter(status::completeAt).toList())
         - status.volume().policy().needed()

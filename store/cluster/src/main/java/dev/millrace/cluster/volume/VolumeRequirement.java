@@ -49,11 +49,14 @@ record VolumeRequirement(
     List<StorageHost> ready = hosts.where(StorageHost::takesWrites);
     List<StorageHost> preferred =
         ready.stream().filter(host -> !avoid.contains(host.id())).toList();
+    // Use the narrowest set of nodes that can provide all the copies.
     for (List<StorageHost> nodes : List.of(preferred, ready)) {
       if (hosts.copies(policy, nodes) == copies) {
         return new VolumeRequirement(policy, copies, nodes, hosts);
       }
     }
+    // The ready nodes aren't enough. Add those that are briefly unresponsive, unless they are also
+    // in `avoid`.
     return new VolumeRequirement(
         policy,
         copies,

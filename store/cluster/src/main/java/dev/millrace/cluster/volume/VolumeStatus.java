@@ -91,6 +91,7 @@ record VolumeStatus(Volume volume, Optional<CensusResult> census, RedundancyDema
     return !isReadable(chunk, holders(hosts, copy -> copy.has(chunk.chunk().local())));
   }
 
+  /// Returns the members that aren't lost, and whose copy passes the test or hasn't been counted.
   private List<StorageHost> holders(StorageHosts hosts, Predicate<CensusResult.Copy> isGoodCopy) {
     return hosts.members(volume).stream()
         .filter(host -> !host.lostOrGone() && censusOfCopy(host).map(isGoodCopy::test).orElse(true))
@@ -145,7 +146,7 @@ record VolumeStatus(Volume volume, Optional<CensusResult> census, RedundancyDema
   }
 
   /// Returns the most demanding policy among the volume's versions: the one with the most copies
-  /// or, if all are erasure codes, the most parity.
+  /// or, if all are erasure codes, the most parity. A tie goes to the volume's current policy.
   private StoragePolicy strictestPolicy(StorageHosts hosts) {
     return demand.policies().stream()
         .max(
@@ -159,7 +160,8 @@ record VolumeStatus(Volume volume, Optional<CensusResult> census, RedundancyDema
 
   /// Returns the policy to apply now. A change that lowers redundancy is delayed while a writer
   /// could still commit a version that was promised the higher redundancy. That is ruled out once
-  /// the demand's `settledEpoch` equals the volume's current epoch.
+  /// the demand's `settledEpoch` equals the volume's current epoch (its record's version number):
+  /// `demand` was then collected at a time when no writer could add anything to the volume.
   StoragePolicy policyToApply(StorageHosts hosts) {
     StoragePolicy demanded = demandedPolicy(hosts);
     boolean lower = hosts.targetCopies(demanded) < hosts.targetCopies(volume.policy());

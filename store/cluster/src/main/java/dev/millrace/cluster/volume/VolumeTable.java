@@ -118,7 +118,8 @@ final class VolumeTable {
     return visit(volumes.keySet());
   }
 
-  /// Returns the statuses of these volumes, skipping any that don't exist.
+  /// Returns the statuses of these volumes, skipping any that don't exist. Each lookup is counted
+  /// in [#visits].
   List<VolumeStatus> visit(Collection<VolumeId> ids) {
     return lookUp(ids).toList();
   }
