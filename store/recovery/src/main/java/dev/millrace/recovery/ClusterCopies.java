@@ -177,17 +177,17 @@ public final class ClusterCopies {
                     node, headers, last.map(ChunkInfo::id).orElse(RestoreCalls.BEGINNING), TIMEOUT))
             .forEach(chunk -> collect(node, chunk, target, shards));
       }
-      List<FoundShard> ofChunk = new ArrayList<>();
+      List<FoundShard> shardsOfChunk = new ArrayList<>();
       shards
           .sorted()
           .forEach(shard -> {
-            if (!ofChunk.isEmpty() && !ofChunk.getFirst().chunk().equals(shard.chunk())) {
-              reassembleFromShards(ofChunk, target);
-              ofChunk.clear();
+            if (!shardsOfChunk.isEmpty() && !shardsOfChunk.getFirst().chunk().equals(shard.chunk())) {
+              reassembleFromShards(shardsOfChunk, target);
+              shardsOfChunk.clear();
             }
-            ofChunk.add(shard);
+            shardsOfChunk.add(shard);
           });
-      reassembleFromShards(ofChunk, target);
+      reassembleFromShards(shardsOfChunk, target);
     }
   }
 
@@ -214,9 +214,9 @@ public final class ClusterCopies {
     }
   }
 
-  private void reassembleFromShards(List<FoundShard> ofChunk, Disks target) {
+  private void reassembleFromShards(List<FoundShard> shardsOfChunk, Disks target) {
     ChunkAssembly assembly = new ChunkAssembly();
-    for (FoundShard shard : ofChunk) {
+    for (FoundShard shard : shardsOfChunk) {
       ChunkId chunk = shard.chunk();
       VolumePart part = shard.part();
       try {

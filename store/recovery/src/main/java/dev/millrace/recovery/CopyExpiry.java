@@ -34,8 +34,8 @@ final class CopyExpiry {
         base = checkpoints.get(i);
       }
     }
-    CopyName.Checkpoint oldest = base;
-    return copy -> oldest != null && before(copy, oldest);
+    CopyName.Checkpoint oldestKept = base;
+    return copy -> oldestKept != null && before(copy, oldestKept);
   }
 
   /// Corrects the checkpoints' timestamps to match the log order. A timestamp in the future is
@@ -43,11 +43,11 @@ final class CopyExpiry {
   /// its predecessor.
   private static long[] correctedTimestamps(List<CopyName.Checkpoint> checkpoints, long nowMillis) {
     long[] timestamps = new long[checkpoints.size()];
-    long next = Long.MAX_VALUE;
+    long earliestLaterMillis = Long.MAX_VALUE;
     for (int i = timestamps.length - 1; i >= 0; i--) {
       long recordedMillis = checkpoints.get(i).madeMillis();
-      timestamps[i] = recordedMillis > nowMillis ? Math.min(recordedMillis, next) : recordedMillis;
-      next = Math.min(next, timestamps[i]);
+      timestamps[i] = recordedMillis > nowMillis ? Math.min(recordedMillis, earliestLaterMillis) : recordedMillis;
+      earliestLaterMillis = Math.min(earliestLaterMillis, timestamps[i]);
     }
     for (int i = 1; i < timestamps.length; i++) {
       timestamps[i] = Math.max(timestamps[i], timestamps[i - 1]);
@@ -55,13 +55,13 @@ final class CopyExpiry {
     return timestamps;
   }
 
-  private static boolean before(CopyName copy, CopyName.Checkpoint oldest) {
-    int order = copy.lineage().compareTo(oldest.lineage());
+  private static boolean before(CopyName copy, CopyName.Checkpoint oldestKept) {
+    int order = copy.lineage().compareTo(oldestKept.lineage());
     return order < 0
         || (order == 0
             && switch (copy) {
-              case CopyName.Checkpoint checkpoint -> checkpoint.index() < oldest.index();
-              case CopyName.Log log -> log.lastIndex() <= oldest.index();
+              case CopyName.Checkpoint checkpoint -> checkpoint.index() < oldestKept.index();
+              case CopyName.Log log -> log.lastIndex() <= oldestKept.index();
             });
   }
 }

@@ -34,11 +34,11 @@ record CopyHistory(Supplier<Stream<CatalogCopy>> source) {
     /// Whether a copy contains requested entries that this plan does not restore.
     boolean omits(CatalogCopy copy) {
       CopyName name = copy.name();
-      boolean within =
+      boolean startsInRequestedRange =
           wanted.isEmpty()
               || new Place(name.lineage(), name.firstIndex()).compareTo(wanted.get()) <= 0;
       int order = name.lineage().compareTo(base.name().lineage());
-      return within && (order > 0 || (order == 0 && name.lastIndex() > end));
+      return startsInRequestedRange && (order > 0 || (order == 0 && name.lastIndex() > end));
     }
   }
 
@@ -88,16 +88,16 @@ record CopyHistory(Supplier<Stream<CatalogCopy>> source) {
     AtomicLong end = new AtomicLong(base.name().lastIndex());
     return copies()
         .filter(copy -> {
-          boolean next =
+          boolean extendsChain =
               copy.name() instanceof CopyName.Log name
                   && name.lineage().equals(base.name().lineage())
                   && end.get() < through
                   && name.firstIndex() <= end.get() + 1
                   && name.lastIndex() > end.get();
-          if (next) {
+          if (extendsChain) {
             end.set(copy.name().lastIndex());
           }
-          return next;
+          return extendsChain;
         });
   }
 }

@@ -79,14 +79,14 @@ public record RecoveryParts(
   /// @return a message for the operator, if there is anything to report
   Optional<String> reapplyErasuresAndRevocations(Catalog replacement, boolean inUseIsNewest) {
     if (!inUseIsNewest || IntactCatalog.find(inUse).isEmpty()) {
-      return keep(replacement, Optional.empty());
+      return reapply(replacement, Optional.empty());
     }
     try (RaftCatalog newest = RaftCatalog.open(inUse)) {
-      return keep(replacement, Optional.of(newest));
+      return reapply(replacement, Optional.of(newest));
     }
   }
 
-  private Optional<String> keep(Catalog replacement, Optional<Catalog> newest) {
+  private Optional<String> reapply(Catalog replacement, Optional<Catalog> newest) {
     ErasedCopies found = ErasedCopies.find(this);
     long erased =
         erasures.applyAsLong(

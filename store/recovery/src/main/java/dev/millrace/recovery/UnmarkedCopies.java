@@ -63,14 +63,14 @@ final class UnmarkedCopies {
   private static List<CatalogCopy> assignByTime(List<CatalogCopy> copies) {
     List<CatalogCopy> sorted = new ArrayList<>();
     long log = 0;
-    long last = -1;
+    long highestIndexInLog = -1;
     for (CatalogCopy copy :
         copies.stream().sorted(Comparator.comparing(copy -> copy.content().version())).toList()) {
-      if (copy.isCheckpoint() && copy.name().lastIndex() != last) {
+      if (copy.isCheckpoint() && copy.name().lastIndex() != highestIndexInLog) {
         log++;
-        last = -1;
+        highestIndexInLog = -1;
       }
-      last = Math.max(last, copy.name().lastIndex());
+      highestIndexInLog = Math.max(highestIndexInLog, copy.name().lastIndex());
       sorted.add(copy.withLineage(new Lineage(CopyName.UNMARKED, new Id128(0, log))));
     }
     return sorted;

@@ -62,24 +62,24 @@ final class VolumeOrders implements Registration {
     recordFencingToken(FencingToken.NONE);
     this.served =
         Registration.of(
-            serveFenced(VolumeCalls.OPEN, order -> volumes.open(order.volume(), order.epoch())),
-            serveFenced(VolumeCalls.FENCE, order -> volumes.seal(order.volume(), order.epoch())),
-            serveFenced(VolumeCalls.DROP, order -> volumes.drop(order.volume(), order.epoch())),
-            serveFenced(VolumeCalls.FREE, order -> volumes.free(order.volume(), order.chunks())),
-            respond(VolumeCalls.INVENTORY, _ -> volumes.inventory()),
-            respond(
+            serveWithoutResult(VolumeCalls.OPEN, order -> volumes.open(order.volume(), order.epoch())),
+            serveWithoutResult(VolumeCalls.FENCE, order -> volumes.seal(order.volume(), order.epoch())),
+            serveWithoutResult(VolumeCalls.DROP, order -> volumes.drop(order.volume(), order.epoch())),
+            serveWithoutResult(VolumeCalls.FREE, order -> volumes.free(order.volume(), order.chunks())),
+            serveOrder(VolumeCalls.INVENTORY, _ -> volumes.inventory()),
+            serveOrder(
                 VolumeCalls.PULL,
                 pull ->
                     withDiskPermit(
                         pull.selection().volume(),
                         () -> pull(volumes, pull.selection(), pull.source()))),
-            respond(
+            serveOrder(
                 VolumeCalls.REBUILD,
                 it ->
                     withDiskPermit(
                         it.selection().volume(),
                         () -> rebuild(volumes, it.selection(), it.sources()))),
-            respond(
+            serveOrder(
                 VolumeCalls.CENSUS,
                 request ->
                     withDiskPermit(
@@ -102,9 +102,9 @@ final class VolumeOrders implements Registration {
     return new ChunkSelection(order.volume(), order.epoch(), missing);
   }
 
-  private Registration serveFenced(
+  private Registration serveWithoutResult(
       Procedure<Fenced<ChunkSelection>, Done> procedure, Consumer<ChunkSelection> action) {
-    return respond(
+    return serveOrder(
         procedure,
         order ->
             withDiskPermit(
@@ -115,7 +115,7 @@ final class VolumeOrders implements Registration {
                 }));
   }
 
-  private <B, A> Registration respond(Procedure<Fenced<B>, A> procedure, Function<B, A> action) {
+  private <B, A> Registration serveOrder(Procedure<Fenced<B>, A> procedure, Function<B, A> action) {
     return procedures.serve(
         procedure,
         (_, order) ->

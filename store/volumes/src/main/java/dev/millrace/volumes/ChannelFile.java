@@ -92,8 +92,8 @@ final class ChannelFile implements SegmentFile {
     try {
       int start = source.position();
       direct.writeLeadingPages(source, position);
-      int left = source.position();
-      writeAll(source, left, position + left - start);
+      int restStart = source.position();
+      writeAll(source, restStart, position + restStart - start);
     } catch (IOException e) {
       // Callers assume that nothing was written if a write fails for lack of file handles. That may
       // not be true here, so report a different error.

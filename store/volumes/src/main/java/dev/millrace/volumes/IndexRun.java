@@ -205,12 +205,12 @@ final class IndexRun {
         return null;
       }
       long page = index / IndexPage.ENTRIES;
-      int inPage = (int) (index++ % IndexPage.ENTRIES);
-      int inBuffer = (int) ((page - firstPage) % PAGES_AT_A_TIME);
-      if (inPage == 0 && inBuffer == 0) {
+      int entryInPage = (int) (index++ % IndexPage.ENTRIES);
+      int pageInBuffer = (int) ((page - firstPage) % PAGES_AT_A_TIME);
+      if (entryInPage == 0 && pageInBuffer == 0) {
         read(page, buffer);
       }
-      return IndexEntry.decode(buffer, inBuffer * IndexPage.BYTES + inPage * IndexEntry.BYTES);
+      return IndexEntry.decode(buffer, pageInBuffer * IndexPage.BYTES + entryInPage * IndexEntry.BYTES);
     }
   }
 

@@ -72,7 +72,7 @@ public final class PartCache {
   private final Map<Key, CachedPart> cachedParts = new ConcurrentHashMap<>();
   private volatile Order order = new Order(Map.of(), 0);
   private volatile long pausedUntilNanos;
-  private boolean cleaned;
+  private boolean leftoversDeleted;
   private final Wakeup orderArrived = new Wakeup();
 
   public PartCache(Path folder, Supplier<Capacity> capacity, Clock clock) {
@@ -99,9 +99,9 @@ public final class PartCache {
   /// Deletes the parts that are no longer wanted, and fetches missing parts while there is space.
   public void step(StorageNodes nodes) {
     try {
-      if (!cleaned) {
+      if (!leftoversDeleted) {
         deleteLeftovers();
-        cleaned = true;
+        leftoversDeleted = true;
       }
       Order now = order;
       boolean orderValid = clock.nanoTime() - now.sinceNanos() < ORDER_LIFETIME.toNanos();
@@ -117,7 +117,7 @@ public final class PartCache {
     } catch (IOException e) {
       LOG.warn("event=parts-not-cached folder={} reason=\"{}\"", folder, e.toString());
       DutyRun.failed(e);
-      cleaned = true;
+      leftoversDeleted = true;
       pause();
     }
   }
