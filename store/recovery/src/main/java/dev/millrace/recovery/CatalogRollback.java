@@ -41,8 +41,12 @@ public final class CatalogRollback {
   /// @throws MillraceException NO_SUCH_FILE if there is no such catalog, or CORRUPT_CATALOG or
   ///   CORRUPT_LOG if it is damaged. The catalog in use is then kept
   public Result reinstate(Optional<String> name) {
-    var _ = IntactCatalog.find(parts.config(location.catalog())); // rejects a newer release's
+    // Called only for its exceptions, for example if a newer release wrote the catalog in use.
+    var _ = IntactCatalog.find(parts.config(location.catalog()));
     Path folder = find(name);
+    // The catalog gets a generation number (a "life") above that of every other catalog and backup
+    // copy, so that its backups sort as the newest. The 0 and the empty callback say that there are
+    // no other nodes to take into account.
     long life = new CatalogRecovery(parts, 0, () -> {}).nextLife();
     if (CatalogFolder.lineage(folder).isEmpty()) {
       throw new MillraceException(
@@ -58,6 +62,7 @@ public final class CatalogRollback {
       count =
           catalog.read(view ->
               ReferencedChunkCheck.count(view, chunk -> parts.disks().stat(chunk).isPresent()));
+      // Store the backup copy.
       new CatalogCopier(
               new CatalogCopier.Places(
                   catalog, catalog, parts.contents().apply(catalog), parts.ids()),

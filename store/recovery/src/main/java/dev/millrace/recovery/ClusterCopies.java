@@ -42,6 +42,12 @@ import java.util.stream.Collectors;
 
 /// Collects the copies of a cluster's catalog from its nodes onto one disk, from which the catalog
 /// is then restored as on a standalone node. An instance is used once, by one thread.
+///
+/// The catalog (the metadata database) is backed up as files, whose chunks are spread over the
+/// storage nodes. Once the catalog is lost, only each chunk's encrypted *recovery header* tells
+/// which file the chunk belongs to. The constructor finds out which nodes respond. [#collectTagged]
+/// or [#collectAll] then reads their headers and downloads the backups' chunks. After the restore,
+/// [#addLaterVolumes] registers the volumes (groups of chunks) that the backup didn't know.
 public final class ClusterCopies {
   private static final Duration FIRST_RESPONSE = Duration.ofSeconds(15);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -56,6 +62,8 @@ public final class ClusterCopies {
   private final List<String> absentDisks = new ArrayList<>();
   private final LaterVolumes volumes = new LaterVolumes();
 
+  /// The nodes that can list just the chunks whose ids are tagged as part of a catalog copy. Any
+  /// other node has to list all its chunks.
   private final Set<NodeId> nodesSupportingTags = new HashSet<>();
 
   /// The chunks that haven't been read successfully yet, each with the key of the catalog copy that
@@ -166,6 +174,11 @@ public final class ClusterCopies {
     collect(Set.of(), target, scratch);
   }
 
+  /// Collects in two passes. The first reads every node's headers, downloads the chunks that are
+  /// stored whole, and notes where the shards of erasure-coded chunks are. The second goes through
+  /// those shards grouped by chunk, and reassembles each chunk.
+  ///
+  /// @param onlyTagged the nodes to ask for their tagged chunks only
   private void collect(Set<NodeId> onlyTagged, Disks target, Path scratch) {
     try (var shards =
         new ExternalSort<>(Comparator.comparing(FoundShard::chunk), SHARDS, scratch)) {
@@ -200,6 +213,7 @@ public final class ClusterCopies {
     try {
       RecoveryHeader recovery = codec.decrypt(id, chunk.recovery());
       if (recovery.bucket().equals(BucketName.CATALOG) && !target.contains(id)) {
+        // A shard is stored under another id than its chunk, so equal ids mean a whole chunk.
         if (id.equals(stored.id())) {
           unread.put(id, recovery.key());
           keep(peers.call(node, RestoreCalls.CHUNK, id, TIMEOUT), target);
@@ -235,6 +249,8 @@ public final class ClusterCopies {
   }
 
   private void keep(EncryptedChunk chunk, Disks target) {
+    // A volume accepts a write only if it is open in the write's epoch (version number), so create
+    // and open it in epoch 1 first.
     target.advanceEpoch(chunk.id().volume(), new VolumeEpoch(1, true));
     target.append(chunk, 1);
     unread.remove(chunk.id());

@@ -6,10 +6,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which backup copies of the catalog have expired. Copies are ordered by their position in
-/// the log. Timestamps are used only to determine a checkpoint's age. If a checkpoint's timestamp
-/// is earlier than its predecessor's, it gets the predecessor's, so a wrong clock makes it expire
-/// later rather than sooner.
+/// Decides which backup copies of the catalog have expired. A copy is either a checkpoint (the full
+/// state) or a range of log entries. Copies are ordered first by *lineage* (every restore starts a
+/// new history of the log), and then by their position in the log.
+///
+/// Timestamps are used only to determine a checkpoint's age. If a checkpoint's timestamp is earlier
+/// than its predecessor's, it gets the predecessor's, so a wrong clock makes it expire later rather
+/// than sooner.
 final class CopyExpiry {
   private CopyExpiry() {}
 
@@ -40,7 +43,8 @@ final class CopyExpiry {
 
   /// Corrects the checkpoints' timestamps to match the log order. A timestamp in the future is
   /// lowered to that of a later checkpoint, and then each timestamp is raised to at least that of
-  /// its predecessor.
+  /// its predecessor. For example, at time 50, the timestamps 10, 99, 30, 20 first become
+  /// 10, 20, 30, 20, and then 10, 20, 30, 30.
   private static long[] correctedTimestamps(List<CopyName.Checkpoint> checkpoints, long nowMillis) {
     long[] timestamps = new long[checkpoints.size()];
     long earliestLaterMillis = Long.MAX_VALUE;

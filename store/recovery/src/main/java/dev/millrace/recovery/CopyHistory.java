@@ -26,8 +26,9 @@ record CopyHistory(Supplier<Stream<CatalogCopy>> source) {
   /// A plan for a restore.
   ///
   /// @param base the checkpoint to start from
-  /// @param throughIndex the last entry to restore, or [Long#MAX_VALUE] for all
-  /// @param end the last entry that the copies reach without a gap
+  /// @param throughIndex the index of `wanted` if that is in the same lineage as `base`. Otherwise
+  ///   [Long#MAX_VALUE], which restores all entries up to `end`
+  /// @param end the index of the last entry in the gapless chain of copies that starts at `base`
   /// @param wanted the last position that was requested, or empty for no limit
   record Plan(CatalogCopy base, long throughIndex, long end, Optional<Place> wanted) {
 
@@ -38,6 +39,7 @@ record CopyHistory(Supplier<Stream<CatalogCopy>> source) {
           wanted.isEmpty()
               || new Place(name.lineage(), name.firstIndex()).compareTo(wanted.get()) <= 0;
       int order = name.lineage().compareTo(base.name().lineage());
+      // The plan doesn't reach a later lineage, or the entries after a gap in its own lineage.
       return startsInRequestedRange && (order > 0 || (order == 0 && name.lastIndex() > end));
     }
   }
@@ -88,6 +90,8 @@ record CopyHistory(Supplier<Stream<CatalogCopy>> source) {
     AtomicLong end = new AtomicLong(base.name().lastIndex());
     return copies()
         .filter(copy -> {
+          // `end` is the last index covered so far. A copy extends the chain if it starts no later
+          // than the following index, and ends after `end`. Copies may overlap.
           boolean extendsChain =
               copy.name() instanceof CopyName.Log name
                   && name.lineage().equals(base.name().lineage())

@@ -110,6 +110,7 @@ sealed interface CopyName {
             ? new Lineage(Long.parseLong(marked.group(1)), Id128.parse(marked.group(2)))
             : new Lineage(UNMARKED, new Id128(0, 0));
     Matcher checkpoint = CHECKPOINT.matcher(name);
+    // A checkpoint's key has either both the `life/` prefix and `-MILLIS` (group 2), or neither.
     if (checkpoint.matches() && hasLineage == (checkpoint.group(2) != null)) {
       long millis =
           hasLineage ? Long.parseLong(checkpoint.group(2)) : IdSource.millis(version.value());

@@ -10,7 +10,9 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The list of erased files, merged from its copies in the volumes.
+/// The list of permanently erased files, merged from all copies of the list on this node's disks.
+/// The list is stored outside the catalog too, so that restoring an older catalog doesn't bring
+/// those files back.
 ///
 /// @param damaged whether any copy couldn't be read
 record ErasedCopies(ErasedList list, boolean damaged) {

@@ -20,6 +20,10 @@ import java.util.stream.Stream;
 /// Recreates the catalog records of volumes that a restored catalog doesn't know because they were
 /// created later, based on what the nodes hold. Not thread-safe.
 final class LaterVolumes {
+  /// What the nodes hold of each volume (group of chunks), by the volume's number in the catalog. A
+  /// *part* is one node's share: a full copy or, with erasure coding, one shard of each chunk. A
+  /// full copy is stored under the volume's own id, and shards under an id that also encodes the
+  /// erasure policy and the shard's index.
   private final TreeMap<Long, Set<VolumePart>> parts = new TreeMap<>();
 
   void addPart(VolumePart part) {
@@ -29,7 +33,7 @@ final class LaterVolumes {
   /// Adds a closed volume to the restored catalog for every unknown volume number, up to the
   /// highest that was found.
   ///
-  /// @param anyNode the member to use for a volume of which nothing was found
+  /// @param anyNode the node to record as the holder of a volume of which nothing was found
   void addTo(Catalog restored, NodeId anyNode) {
     long last = parts.isEmpty() ? 0 : parts.lastKey();
     for (long number = 1; number <= last; number++) {

@@ -17,10 +17,19 @@ import java.util.Optional;
 final class PointInTimeSearch {
   private final long wantedMillis;
   private final long nowMillis;
+
+  /// `earlier` minus `later`. Moving the position past an earlier entry removes one contradiction,
+  /// and moving it past a later entry adds one, so the best position has the highest balance.
   private long balance;
+
   private long bestBalance;
+
+  /// The number of entries so far whose timestamps are at or before the requested time.
   private long earlier;
+
+  /// The number of entries so far whose timestamps are after it, but not in the future.
   private long later;
+
   private Optional<Place> best = Optional.empty();
   private long earlierAtBest;
   private long laterAtBest;
@@ -56,6 +65,7 @@ final class PointInTimeSearch {
 
   /// Returns the number of entries that contradict the best position.
   long contradictingEntries() {
+    // The later entries up to the best position, plus the earlier entries after it.
     return laterAtBest + earlier - earlierAtBest;
   }
 }

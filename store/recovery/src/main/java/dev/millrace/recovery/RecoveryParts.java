@@ -86,6 +86,11 @@ public record RecoveryParts(
     }
   }
 
+  /// Applies the erasures and revocations to `replacement`. The erasures come from the lists that
+  /// are stored on the disks, and from `newest`.
+  ///
+  /// @param newest the catalog in use, or empty unless it is intact and has every acknowledged
+  ///   change
   private Optional<String> reapply(Catalog replacement, Optional<Catalog> newest) {
     ErasedCopies found = ErasedCopies.find(this);
     long erased =
@@ -107,6 +112,8 @@ public record RecoveryParts(
     return contents.apply(new DiskCatalog(node()));
   }
 
+  /// Describes a version that was reassembled from recovery headers, in the form that a content
+  /// store can open. A caller that only reads the bytes passes an empty `etag`.
   static Stored stored(Salvaged salvaged, String etag) {
     return Stored.plain(
         salvaged.manifest().sizeBytes(),

@@ -49,6 +49,8 @@ public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
   private RestoreCalls.ClusterInfo clusterInfo() {
     ClusterMap map = view.map();
     boolean master = map.member(view.self()).filter(self -> self.has(Role.MASTER)).isPresent();
+    // Report whether this is a master that still has a catalog, the catalog's generation number,
+    // the storage nodes, that TAGGED_HEADERS is supported (`true`), and the absent disks.
     return new RestoreCalls.ClusterInfo(
         master && CatalogFolder.lineage(catalog).isPresent(),
         map.lineage(),
@@ -65,6 +67,8 @@ public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
     return disks.usage().disks().stream().filter(DiskInfo::absent).map(DiskInfo::path).toList();
   }
 
+  /// Returns the next page of readable headers. The caller continues after the last header that it
+  /// received, so a page without any readable header is skipped, unless it is the last page.
   private Page<ChunkInfo> headers(ChunkId after) {
     @Nullable ChunkId from = after.equals(RestoreCalls.BEGINNING) ? null : after;
     while (true) {
@@ -96,6 +100,7 @@ public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
             .flatMap(id -> header(id).stream())
             .limit(Limits.PAGE_ENTRIES + 1L)
             .toList();
+    // If `after` is in this volume, the caller already knows the volume from the previous page.
     return !tagged.isEmpty() || volume.value() == after.volumeNumber()
         ? tagged.stream()
         : ChunkScan.chunks(disks, volume, null).flatMap(id -> header(id).stream()).limit(1);

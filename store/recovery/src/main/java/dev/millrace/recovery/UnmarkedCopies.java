@@ -60,6 +60,10 @@ final class UnmarkedCopies {
     return false;
   }
 
+  /// Goes through the copies in the order in which they were written (version ids sort by time),
+  /// and numbers the logs. A checkpoint continues the current log only if its index is the highest
+  /// that this log has reached. For example, after copies up to entry 90, a checkpoint at 90
+  /// continues the log, and a checkpoint at 40 starts the next log.
   private static List<CatalogCopy> assignByTime(List<CatalogCopy> copies) {
     List<CatalogCopy> sorted = new ArrayList<>();
     long log = 0;

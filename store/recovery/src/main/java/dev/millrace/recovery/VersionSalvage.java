@@ -129,14 +129,21 @@ final class VersionSalvage implements AutoCloseable {
   private static final class Candidate {
     private final List<Extent> extents = new ArrayList<>();
     private @Nullable Claim last;
+
+    // The position that the next chunk must claim.
     private int piece;
     private int extent;
     private long offset;
+
+    /// Whether the last extent of the last piece has been added.
     private boolean ended;
+
+    /// Whether there is a gap, a chunk after the end, or a duplicate that disagrees.
     private boolean broken;
 
     void add(Claim claim) {
       RecoveryHeader recovery = claim.recovery();
+      // A second chunk for the same position is only compared with the first.
       if (last != null && ORDER.compare(last, claim) == 0) {
         broken |=
             last.plainBytes() != claim.plainBytes()

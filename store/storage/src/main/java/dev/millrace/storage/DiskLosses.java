@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
 /// A standalone node often runs for just one command, so the damage that one process finds is saved
 /// for the next. The folder has one file for each damaged volume, which lists the local ids of the
 /// damaged chunks in hexadecimal, one per line. An empty file with the suffix `.more` means that
-/// the list is incomplete.
+/// the list is incomplete, because the node used up its memory budget for tracking damaged chunks.
+/// The disks call that *unrecorded* damage.
 public final class DiskLosses implements LostChunks {
   private static final Logger LOG = LoggerFactory.getLogger(DiskLosses.class);
 

@@ -157,6 +157,8 @@ public final class StorageVolumes implements VolumeService {
   public ChunkSet pull(VolumeId volume, long epoch, ChunkSet chunks, NodeId from) {
     ChunkService localChunks = DiskThreads.wrap(new StorageNode(node, store));
     ChunkService source = others.chunks(from);
+    // First copy as much as possible in batches. Then handle the remaining chunks one by one: keep
+    // the local copy if it is intact, and otherwise fetch the source's copy.
     Set<ChunkId> missing = ConcurrentHashMap.newKeySet();
     Set<ChunkId> copied = ConcurrentHashMap.newKeySet();
     forEach(
@@ -277,6 +279,8 @@ public final class StorageVolumes implements VolumeService {
     return DiskThreads.call(() -> intact(volume));
   }
 
+  /// Lists a volume's chunks, except those known to be damaged. If there was too much damage to
+  /// track in memory (*unrecorded* damage), each remaining chunk is also checked individually.
   private ChunkSet intact(VolumeId volume) {
     forgetVanishedFiles(volume);
     int chunks = Math.clamp(store.chunkCount(volume), 0, MAX_LISTED_CHUNKS);

@@ -32,7 +32,8 @@ public final class VolumeMerge {
 
   /// Merges each shared volume by adding the missing chunks to the copy with the later epoch, and
   /// then deleting the other copy. It is safe to repeat after a crash. Nothing else may use the
-  /// disks during the merge.
+  /// disks during the merge. (A volume's *epoch* is a version number, which increases whenever the
+  /// leader changes the volume's state or nodes.)
   ///
   /// @return empty on success. Otherwise, the source disk of the failed merge, which can't be used
   ///   alongside the other disk. Both copies of the volume are then kept
@@ -70,6 +71,7 @@ public final class VolumeMerge {
 
   private static void merge(
       NodeId node, VolumeId volume, VolumeEpoch epoch, DiskStore from, DiskStore to) {
+    // Reuse the code that copies chunks between nodes, with each disk acting as a node.
     var source = new LocalStorageNodes(new StorageNode(node, from));
     var target = new StorageVolumes(node, new Disks(List.of(to)), source, _ -> false);
     // Pull every chunk, because an index doesn't reveal damage. The pull verifies the target's own
@@ -83,6 +85,7 @@ public final class VolumeMerge {
         unreadable += target.pull(volume, epoch.number(), part, node).size();
       }
     } finally {
+      // The volume was opened for the pull. Close it again if it was closed before.
       to.advanceEpoch(volume, epoch);
     }
     if (unreadable > 0) {

@@ -59,7 +59,11 @@ final class VolumeOrders implements Registration {
     this.disks = disks;
     this.view = view;
     this.procedures = procedures;
+    // Load the newest token from the disks, which also checks that they belong to this cluster.
     recordFencingToken(FencingToken.NONE);
+    // PULL copies chunks from another node, and REBUILD reconstructs them from shards. Both respond
+    // with the chunks that are still missing. CENSUS lists a volume's chunks, but sends only the
+    // groups (hash buckets) whose hashes differ from those that the leader expects.
     this.served =
         Registration.of(
             serveWithoutResult(VolumeCalls.OPEN, order -> volumes.open(order.volume(), order.epoch())),
@@ -102,6 +106,7 @@ final class VolumeOrders implements Registration {
     return new ChunkSelection(order.volume(), order.epoch(), missing);
   }
 
+  /// Serves an order that applies to one volume and has no result.
   private Registration serveWithoutResult(
       Procedure<Fenced<ChunkSelection>, Done> procedure, Consumer<ChunkSelection> action) {
     return serveOrder(
@@ -115,6 +120,8 @@ final class VolumeOrders implements Registration {
                 }));
   }
 
+  /// Serves any order: takes one of the node's permits, checks the fencing token, and runs
+  /// `action`.
   private <B, A> Registration serveOrder(Procedure<Fenced<B>, A> procedure, Function<B, A> action) {
     return procedures.serve(
         procedure,

@@ -10,8 +10,10 @@ import dev.millrace.wire.volume.RecordLayout;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Appends new chunks to a volume: reserves space for each record, writes it, syncs it and
-/// publishes it in the index. [DiskVolume] describes these steps. Thread-safe.
+/// Appends new chunks to a volume. Each chunk becomes a record in one of the volume's append-only
+/// files (*segments*). This class reserves space for the record, writes it, syncs it, and then
+/// *publishes* it by adding it to the index, which makes it visible to readers. See [DiskVolume].
+/// Thread-safe.
 final class Appender {
   /// The maximum number of chunks in a volume. It limits the size of a listing of the volume's
   /// chunks, and the number of passes that a scrub makes over its index.
@@ -74,6 +76,7 @@ final class Appender {
       volume.lock.unlock();
     }
     if (reservation == null) {
+      // The chunk is already stored, so only check that its bytes are the same.
       volume.reader().checkSame(chunk);
       return true;
     }

@@ -59,6 +59,9 @@ final class CachedFile implements SegmentFile {
     var _ = isInPlace();
   }
 
+  /// Returns false if nothing is at this file's path any more, and true if the original file is
+  /// still there or no inode was recorded. Throws if the disk is absent, or if a different file has
+  /// taken the path while this one hasn't been closed.
   private boolean isInPlace() throws IOException {
     if (inodeKey == DiskIo.NO_FILE) {
       return true;

@@ -90,6 +90,8 @@ final class ChannelFile implements SegmentFile {
     // writers, that cost 12% of an upload's CPU time. Waiting on this lock lets them sleep instead.
     writeLock.lock();
     try {
+      // Write as many whole pages as possible with O_DIRECT, which advances `source`, and the rest
+      // through the page cache.
       int start = source.position();
       direct.writeLeadingPages(source, position);
       int restStart = source.position();
@@ -160,6 +162,8 @@ final class ChannelFile implements SegmentFile {
     return canPunchHoles;
   }
 
+  /// Checks that the file is open and writable, and returns the channel for syncs, opening it on
+  /// the first call.
   private FileChannel prepareToWrite() throws IOException {
     synchronized (lock) {
       if (!writable) {

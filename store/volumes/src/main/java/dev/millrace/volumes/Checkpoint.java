@@ -67,6 +67,7 @@ final class Checkpoint {
     }
   }
 
+  /// Logs the failure, and puts the volume back on the list of volumes with unsaved changes.
   private void recordFailedSave(String reason) {
     LOG.warn("event=index-unsaved folder={} reason=\"{}\"", volume.folder, reason);
     volume.context.unsaved().add(volume, 0);
@@ -86,6 +87,8 @@ final class Checkpoint {
         return null;
       }
       syncSegments();
+      // Append a *mark* record to each segment with new records. If the index is ever lost, the
+      // mark proves to a scan that those records were durable. The marks need a sync of their own.
       if (markSegments()) {
         syncSegments();
       }
@@ -171,6 +174,10 @@ final class Checkpoint {
     return runs.stream().map(run -> run.state).toList();
   }
 
+  /// Returns how many of the newest runs to merge with the in-memory changes. A run is included if
+  /// it is small, or at most [#RUN_RATIO] times as large as everything included so far. For
+  /// example, 10,000 changes absorb a run of 30,000 entries and then one of 150,000, but not a
+  /// third of 900,000.
   private int runsToMerge(VolumeIndex.View view) {
     long entries = view.changes().size();
     long smallRunEntries = volume.context.budget().saveThreshold / RUN_RATIO;

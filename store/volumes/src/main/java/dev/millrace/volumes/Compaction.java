@@ -36,7 +36,10 @@ final class Compaction {
   private static final int BATCH_RECORDS = 2048;
 
   private final DiskVolume volume;
+
+  /// The copies of the current batch to which the index already points.
   private final Set<Copy> published = new HashSet<>();
+
   private byte[] scratch = new byte[0];
   private long movedChunks;
   private long movedBytes;
@@ -45,6 +48,11 @@ final class Compaction {
     this.volume = volume;
   }
 
+  /// A chunk's new record.
+  ///
+  /// @param entry the chunk's id and its old location
+  /// @param segment the segment that holds the new record
+  /// @param at the new record's location
   private record Copy(VolumeIndex.Entry entry, Segment segment, Location at) {}
 
   CompactionReport run() {
@@ -210,6 +218,8 @@ final class Compaction {
         .readFrames(segment, entry.id(), at, 0, at.layout().frameCount(), scratch);
   }
 
+  /// Syncs the copies, verifies them by reading them back, and points the index at them. If a chunk
+  /// is no longer at its old location, its copy gets a tombstone instead.
   private void publish(List<Copy> batch) throws IOException, DamagedRecord {
     Set<Segment> written = new LinkedHashSet<>();
     batch.forEach(copy -> written.add(copy.segment()));

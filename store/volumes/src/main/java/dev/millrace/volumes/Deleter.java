@@ -64,6 +64,8 @@ final class Deleter {
     if (segment == null) {
       return;
     }
+    // Only whole pages can be freed. The header is in the record's first 512 bytes (one granule),
+    // so round up from there to a page boundary, and round the record's end down to one.
     long from =
         RecordLayout.align(
             location.offset() + RecordLayout.GRANULE_BYTES, RecordLayout.LARGE_ALIGNMENT_BYTES);

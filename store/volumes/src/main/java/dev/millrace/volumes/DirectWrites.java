@@ -90,7 +90,7 @@ final class DirectWrites implements AutoCloseable {
       return false;
     } catch (IOException e) {
       // Give up on direct writes if the file system doesn't support them, but not if the disk is
-      // merely full.
+      // merely full. A null channel means that the file couldn't even be opened with O_DIRECT.
       disabled = channel == null || IoFailure.of(e) == IoFailure.BROKEN;
       return false;
     } catch (UnsupportedOperationException e) {

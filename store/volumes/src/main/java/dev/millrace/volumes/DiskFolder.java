@@ -177,6 +177,7 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
   /// Lists the volumes on the disk in id order.
   List<VolumeId> volumeIds() {
     try {
+      // A volume's folder is named after its id, a positive long, in 16 hexadecimal digits.
       return io.list(path.resolve(VOLUMES)).stream()
           .filter(name -> name.matches("[0-7][0-9a-f]{15}") && !name.equals("0".repeat(16)))
           .map(name -> new VolumeId(Long.parseLong(name, 16)))

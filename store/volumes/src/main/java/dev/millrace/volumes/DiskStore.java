@@ -205,6 +205,7 @@ public final class DiskStore implements ChunkStore {
     }
   }
 
+  /// Whether the volume has damaged chunks whose ids didn't fit in the node's memory budget.
   boolean hasUnrecordedDamage(VolumeId id) {
     DiskVolume volume = volumes.get(id);
     return volume != null && volume.damaged.unrecordedFindings() > 0;
@@ -222,6 +223,7 @@ public final class DiskStore implements ChunkStore {
     return (int) (100 * heap.used() / heap.limit);
   }
 
+  /// Whether the disk has the chunk and it isn't known to be damaged. False after an I/O error.
   boolean isIntact(ChunkId id) {
     return Failures.emptyOn(
             ErrorCode.IO_ERROR,
@@ -295,6 +297,8 @@ public final class DiskStore implements ChunkStore {
         .isPresent();
   }
 
+  /// Runs `action` on a volume, and returns empty if the volume isn't on this disk. If the volume's
+  /// index turns out to be damaged, it is rebuilt and `action` runs again.
   private <T> Optional<T> call(VolumeId id, Function<DiskVolume, T> action) {
     volumes.checkOpen();
     return volumes.call(id, action);
@@ -370,6 +374,8 @@ public final class DiskStore implements ChunkStore {
   static List<ChunkId> list(List<DiskStore> disks, @Nullable ChunkId after, int limit) {
     Check.that(limit > 0, "page of %d", limit);
     List<ChunkId> page = new ArrayList<>();
+    // Finish the volume that contains `after`, and then list the following volumes from their
+    // start. An inline id belongs to no volume. A null `id` here means "before the first volume".
     VolumeId id = after == null || after.inline() ? null : after.volume();
     ChunkId from = after;
     do {

@@ -38,8 +38,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// Two rules allow the index to be rebuilt from the segments:
 /// 1. If a chunk has several valid records, the record with the highest sequence number counts.
-/// 2. Every dead record whose header is still in a segment has a tombstone, which says which
-///    segment that is. A tombstone can therefore be dropped once its target segment is gone.
+/// 2. A *dead* record, whose chunk was deleted or rewritten elsewhere, has a tombstone for as long
+///    as its header is still in a segment. The tombstone identifies that segment, and so can be
+///    dropped once that segment is gone.
 ///
 /// An interrupted compaction can leave records that break rule 2. Their segments are called
 /// *unsettled*, and the missing tombstones are written before any other segment is deleted.
@@ -177,6 +178,8 @@ final class DiskVolume {
     }
     Location at = writeChunk(reservation, copy, reservation.sequence());
     commit(reservation.segment());
+    // Point the index at the new record, unless the chunk was deleted or moved during the write.
+    // The record that loses is dead, and gets a tombstone.
     if (movePublished(local, old, at)) {
       damaged.remove(local);
       writeTombstonesOrTurnReadOnly(List.of(TombstoneTarget.ofRecord(local, old)));
@@ -237,6 +240,10 @@ final class DiskVolume {
     void run() throws IOException;
   }
 
+  /// Runs `write`, which fills the reserved extent, and releases the extent if that fails.
+  ///
+  /// @param record the new record's position and fingerprint. The saved index stores them for the
+  ///   last record that it covers, to check later that it still belongs to these segments
   private void write(Reservation reservation, IndexManifest.LastRecord record, Write write) {
     Segment segment = reservation.segment();
     boolean done = false;
@@ -560,7 +567,9 @@ final class DiskVolume {
     lock.lock();
     try {
       if (opened && !closed && readOnlyReason == null && needsRebuild()) {
-        segments.appendMarks(); // so the rebuild doesn't mistake damage for a torn write
+        // The index will be rebuilt by scanning the segments. A *mark* record proves that the
+        // records before it were durable, so the scan won't mistake damage for a torn write.
+        segments.appendMarks();
       }
       closeFiles();
     } finally {

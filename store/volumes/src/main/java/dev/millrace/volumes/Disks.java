@@ -71,6 +71,7 @@ public final class Disks implements ChunkStore {
         }
         for (VolumeUsage volume : disk.volumes()) {
           boolean onBothDisks = other.holds(volume.id());
+          // `abandon` forgets a volume only if it is empty, so this fails if both have chunks.
           if (onBothDisks && !disk.abandon(volume.id()) && !other.abandon(volume.id())) {
             throw duplicateError(disk, other, "volume " + volume.id());
           }
@@ -216,6 +217,7 @@ public final class Disks implements ChunkStore {
         best.advanceEpoch(volume, epoch);
         return;
       } catch (MillraceException e) {
+        // Try another disk only if this disk can forget the volume, which it does if it is empty.
         if (!best.abandon(volume)) {
           throw e;
         }
@@ -241,6 +243,8 @@ public final class Disks implements ChunkStore {
     try {
       write.accept(disk);
     } catch (MillraceException e) {
+      // If another disk has space, report only the volume as full. The writer then switches to
+      // another volume, which can be on that disk.
       DiskStore alternative = bestDisk(List.of(disk));
       if (e.code() == ErrorCode.DISK_FULL
           && alternative != null
@@ -324,12 +328,16 @@ public final class Disks implements ChunkStore {
   @Override
   public void drop(VolumeId volume, long epoch) {
     for (DiskStore disk : disks) {
+      // A disk that doesn't hold the volume may still have a leftover folder for it. Delete that
+      // too, unless the disk is hung.
       if (disk.holds(volume) || !disk.writes.isHung()) {
         disk.drop(volume, epoch);
       }
     }
   }
 
+  /// Picks the disk for a new volume, or returns null if none is writable. It prefers a disk that
+  /// isn't slow, then the disk with space for the most volumes, and then the disk with the fewest.
   private @Nullable DiskStore bestDisk(List<DiskStore> excluded) {
     return disks.stream()
         .filter(disk -> !excluded.contains(disk) && disk.info().writable())

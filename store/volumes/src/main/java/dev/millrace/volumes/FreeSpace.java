@@ -20,6 +20,8 @@ final class FreeSpace {
   private final StoreOptions options;
   private final Clock clock;
 
+  /// An estimate of the free space above the headroom: the last measurement, minus all claims
+  /// since.
   @GuardedBy("this")
   private long remainingBytes;
 

@@ -23,9 +23,11 @@ final class GroupCommit {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition done = lock.newCondition();
 
+  /// Each call of [#commit] takes the next number, its *ticket*. This is the latest one taken.
   @GuardedBy("lock")
   private long lastTicket;
 
+  /// The highest ticket that a successful sync has covered.
   @GuardedBy("lock")
   private long durableTicket;
 

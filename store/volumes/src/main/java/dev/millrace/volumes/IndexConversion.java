@@ -51,6 +51,8 @@ final class IndexConversion {
 
   private IndexManifest.SegmentState convert(IndexCodec.SegmentState old) {
     long live = liveBytes.getOrDefault(old.number(), 0L);
+    // The flags say that the segment is `marked` (it needs no further record to prove that it is
+    // durable), and isn't `unsettled` (all its dead records have deletion records).
     return new IndexManifest.SegmentState(
         old.number(), old.nonce(), old.lengthBytes(), live, true, false, old.tombstones());
   }
@@ -71,6 +73,8 @@ final class IndexConversion {
     }
   }
 
+  /// Reads the old index's next entry, or returns null at the end. The entries follow the head, and
+  /// have the same encoding as in a run. Also adds the entry's size to its segment's live bytes.
   private @Nullable IndexEntry next() throws IOException {
     if (converted == head.chunkCount()) {
       return null;

@@ -93,6 +93,8 @@ final class IndexFile {
   @GuardedBy("volume.lock")
   private Known loadLocked(boolean trusted) {
     List<String> runNames = names.stream().filter(RUN_NAME.asMatchPredicate()).toList();
+    // The names are sorted, and start with the run's number in 8 hexadecimal digits. New runs must
+    // be numbered after the highest.
     if (!runNames.isEmpty()) {
       volume.runNumbers.set(Long.parseLong(runNames.getLast(), 0, 8, 16));
     }
@@ -125,6 +127,7 @@ final class IndexFile {
       if (manifest.isPresent()) {
         return new Known(adopt(manifest.get()), false);
       }
+      // It isn't a valid manifest, so try the version 1 format.
       IndexCodec.Head head =
           IndexCodec.decodeHead(ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN));
       if (head == null) {
@@ -137,6 +140,9 @@ final class IndexFile {
     }
   }
 
+  /// Checks that the manifest matches the files on disk, and then loads it into the volume.
+  ///
+  /// @return the saved states of the segments that still exist, by segment number
   @GuardedBy("volume.lock")
   private Map<Long, IndexManifest.SegmentState> adopt(IndexManifest manifest) throws IOException {
     if (manifest.volumeNumber() != volume.id.value()) {

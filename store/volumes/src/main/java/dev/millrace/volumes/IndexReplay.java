@@ -59,6 +59,7 @@ final class IndexReplay implements AutoCloseable {
       case RecordHeader.Tombstone it -> {
         segment.addTombstone(it.targetSegment());
         long target = IndexEntry.place(it.targetSegment(), it.targetOffset());
+        // An entry with zero lengths is a deletion.
         add(new IndexEntry(it.id().local(), it.upToSequence(), target, 0, 0));
       }
       case RecordHeader.Mark _ -> {
@@ -76,6 +77,8 @@ final class IndexReplay implements AutoCloseable {
     }
   }
 
+  /// Writes the entries in memory to a new run. If there are already [#MAX_RUNS] runs, they are all
+  /// merged into the new run, and deleted.
   private void spillUnsorted() throws IOException {
     boolean mergeAllRuns = sorted.size() >= MAX_RUNS;
     IndexRun run = IndexRun.write(volume, mergeAllRuns ? merged() : sortedOnHeap(), false);
@@ -174,6 +177,8 @@ final class IndexReplay implements AutoCloseable {
         best = at;
       }
     }
+    // Update the index if the outcome differs from it. A null `best` means that the chunk is
+    // deleted.
     if (best == null ? saved != null : !best.equals(saved)) {
       volume.index.set(local, saved, best);
     }

@@ -156,6 +156,8 @@ final class IndexRun {
     long lowLocal = state.firstLocal();
     long highLocal = state.lastLocal();
     for (int step = 0; ; step++) {
+      // Estimate how far the id is from `lowLocal` (0) towards `highLocal` (1). The differences are
+      // unsigned, so both are halved to keep them positive when they are converted to doubles.
       double fraction =
           step < INTERPOLATED_STEPS
               ? ((local - lowLocal) >>> 1) / (((highLocal - lowLocal) >>> 1) + 1.0)
@@ -207,6 +209,7 @@ final class IndexRun {
       long page = index / IndexPage.ENTRIES;
       int entryInPage = (int) (index++ % IndexPage.ENTRIES);
       int pageInBuffer = (int) ((page - firstPage) % PAGES_AT_A_TIME);
+      // The buffer holds several pages. Refill it on reaching the first entry of its first page.
       if (entryInPage == 0 && pageInBuffer == 0) {
         read(page, buffer);
       }

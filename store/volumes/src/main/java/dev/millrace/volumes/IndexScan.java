@@ -28,6 +28,7 @@ final class IndexScan {
   /// Lists up to `limit` chunks in id order, starting after `after`, or at the beginning if it is
   /// null.
   List<ChunkId> ids(@Nullable ChunkId after, int limit) {
+    // Ids are unsigned, so -1 is the highest possible id, and nothing follows it.
     if (after != null && after.local() == -1) {
       return List.of();
     }
@@ -87,6 +88,8 @@ final class IndexScan {
       };
     }
 
+    /// Returns the `limit` entries with the lowest places in the remaining range, sorted. A
+    /// max-heap keeps the lowest so far. Once an entry is evicted, no higher place can qualify.
     private List<IndexEntry> lowestPlaces(Entries entries, int limit) throws IOException {
       PriorityQueue<IndexEntry> kept = new PriorityQueue<>(BY_PLACE.reversed());
       long bound = end;
@@ -133,6 +136,10 @@ final class IndexScan {
     T from(Entries entries) throws IOException;
   }
 
+  /// Passes the entries of the live chunks to `reading`, in id order. They are merged from the
+  /// in-memory changes and the index's sorted files (*runs*), which can't be replaced meanwhile.
+  ///
+  /// @param from the id to start at. Some entries before it may be passed too
   private <T> T withEntries(Supplier<VolumeIndex.View> viewer, long from, Reading<T> reading) {
     volume.runLock.lock();
     try {

@@ -74,6 +74,7 @@ final class OpenFiles {
     try {
       handle = use(file, fresh);
     } finally {
+      // Another thread may have opened or closed the file in the meantime.
       if (!fresh.equals(handle)) {
         close(fresh);
       }
@@ -82,6 +83,8 @@ final class OpenFiles {
     return handle == null ? fresh : handle;
   }
 
+  /// Returns the file's cached handle, and counts one more user of it. If there is none, it caches
+  /// and returns `fresh`, which is null if the caller hasn't opened the file yet.
   private synchronized @Nullable Handle use(CachedFile file, @Nullable Handle fresh)
       throws ClosedChannelException {
     if (file.isClosed()) {

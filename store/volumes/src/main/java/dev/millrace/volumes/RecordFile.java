@@ -113,6 +113,8 @@ final class RecordFile {
     Check.that(to - from <= target.length, "%d bytes into %d", to - from, target.length);
     ByteBuffer buffer = buffers.take();
     try {
+      // A small record's header and frames are fetched in a single read. For a large record, each
+      // frame is read separately, into the start of the buffer.
       boolean oneRead = to <= BufferPool.BUFFER_BYTES && !layout.large();
       byte[] meta = readMeta(segment, id, at, buffer, oneRead ? to : 0);
       // One frame at a time, so that its bytes are still in the CPU cache when they are checked.

@@ -49,6 +49,8 @@ final class Scrub {
   }
 
   private void checkAll() {
+    // When there is no memory left for the ids of damaged chunks, findings are only counted. A
+    // complete scrub finds any remaining damage again, so it subtracts the earlier count.
     long earlierUnrecordedFindings = volume.damaged.unrecordedFindings();
     IndexScan.ByPlace scan = new IndexScan(volume).all();
     for (var page = scan.next(); !page.isEmpty(); page = scan.next()) {
@@ -59,10 +61,12 @@ final class Scrub {
         }
       }
     }
-    volume.damaged.addUnrecorded(
-        -earlierUnrecordedFindings); // Any remaining damage was just found again.
+    volume.damaged.addUnrecorded(-earlierUnrecordedFindings);
   }
 
+  /// Verifies one chunk, and tries to repair it if it is damaged.
+  ///
+  /// @return false if the throttle says to stop the scrub. Damage doesn't affect the result
   private boolean check(Segment segment, VolumeIndex.Entry entry) {
     Location at = entry.at();
     int encryptedBytes =

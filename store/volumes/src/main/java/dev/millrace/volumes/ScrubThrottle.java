@@ -25,6 +25,8 @@ public interface ScrubThrottle {
       @Override
       public boolean proceed(long bytes) {
         long now = clock.nanoTime();
+        // `dueNanos` is when the bytes so far would be finished at the allowed rate. It may lag by
+        // at most a second, which limits the burst after a pause.
         dueNanos = Math.max(dueNanos, now - TimeUnit.SECONDS.toNanos(1));
         dueNanos += (long) (bytes * 1e9 / bytesPerSecond);
         while (dueNanos - now > 0) {

@@ -23,7 +23,9 @@ final class Segment {
   /// The suffix of a new segment file until its header is durable.
   static final String NEW_SUFFIX = ".new";
 
+  /// A random number that identifies this file, and is repeated in each of its record headers.
   final long nonce;
+
   final CachedFile file;
 
   /// Tracks which ranges of the file are reserved, written and durable. Guarded by the volume's
@@ -42,8 +44,13 @@ final class Segment {
 
   // Guarded by the volume's lock.
   private @Nullable GroupCommit commit;
+
+  /// The number of tombstones in this segment, by the segment whose records they delete.
   private Map<Long, Integer> tombstoneCountsByTarget = Map.of();
+
   private long liveBytes;
+
+  /// The offset at which the latest known mark ends, or the file's header if there is none.
   private long markedThrough = SegmentHeader.BLOCK_BYTES;
 
   Segment(DiskVolume volume, CachedFile file, long nonce) {

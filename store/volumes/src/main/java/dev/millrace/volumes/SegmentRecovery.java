@@ -36,11 +36,22 @@ final class SegmentRecovery {
   private final long size;
   private final Consumer<RecordHeader> onAccepted;
   private final List<Damage> damage = new ArrayList<>();
+
+  /// The remains of unfinished writes, which are to be zeroed.
   private final List<SegmentScan.Gap> wipes = new ArrayList<>();
+
+  /// The intact records above `durableThrough`, which are to be rewritten and synced.
   private final List<SegmentScan.Found> unsynced = new ArrayList<>();
+
   private byte[] scratch = new byte[0];
+
+  /// The offset that divides the file in two, as the class comment describes.
   private long durableThrough;
+
+  /// The end of the data to keep.
   private long tail;
+
+  /// The end of the last *mark*, a record that only says how much of the file was durable.
   private long markEnd;
 
   /// Prepares the recovery of a segment file of `size` bytes.
@@ -63,6 +74,8 @@ final class SegmentRecovery {
   void examine(long start) throws IOException {
     SegmentScan scan = SegmentScan.tolerant(segment, size);
     durableThrough = start;
+    // Each record waits in this queue until a later header shows that it was durable. The records
+    // that remain after the scan may be unfinished, and are verified below.
     ArrayDeque<SegmentScan.Found> beyondDurable = new ArrayDeque<>();
     scan.run(
         start,
@@ -89,6 +102,7 @@ final class SegmentRecovery {
       }
       accept(found);
     }
+    // A gap is a range that holds neither a valid record nor zeros.
     for (SegmentScan.Gap gap : scan.gaps()) {
       if (gap.from() >= durableThrough) {
         wipes.add(gap);
@@ -124,6 +138,7 @@ final class SegmentRecovery {
     }
   }
 
+  /// Verifies a chunk's record. If it is torn (partly written), plans its wipe and returns true.
   private boolean checkTornAndPlanWipe(SegmentScan.Found found, RecordHeader.Chunk chunk)
       throws IOException {
     int encryptedBytes = chunk.layout().encryptedBytes();

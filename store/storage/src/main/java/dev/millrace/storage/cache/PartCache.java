@@ -84,7 +84,8 @@ public final class PartCache {
   }
 
   /// Replaces the list of parts to cache, and returns those that are already cached. Does not
-  /// block.
+  /// block. A `Located` is a part with the nodes from which it can be fetched. The result leaves
+  /// those nodes out.
   public List<Located> setWantedParts(List<Located> parts) {
     Map<Key, Located> wanted = new LinkedHashMap<>();
     parts.forEach(one -> wanted.put(new Key(one.part()), one));
@@ -226,6 +227,8 @@ public final class PartCache {
       return OptionalInt.empty();
     }
     try {
+      // The checksum covers the whole part, so all of it has to be read. If all of it was
+      // requested, it is read straight into `target`.
       byte[] bytes = frameCount == one.part().frames() ? target : new byte[one.lengthBytes()];
       try (InputStream in = Files.newInputStream(file(key))) {
         int length = in.readNBytes(bytes, 0, one.lengthBytes());

@@ -28,9 +28,10 @@ import java.util.concurrent.FutureTask;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Frees the chunks on the catalog's garbage list: deletes each chunk from all members of its
-/// volume, and then removes it from the list. If a member can't be reached, the chunk stays on the
-/// list. Deletes are idempotent, so any number of collectors may run.
+/// Frees the chunks on the catalog's garbage list, which no file version uses any more. It deletes
+/// each chunk from all nodes that store it (the *members* of its volume), and then removes it from
+/// the list. If a member can't be reached, the chunk stays on the list. Deletes are idempotent, so
+/// any number of collectors may run.
 ///
 /// A chunk is freed only after a grace period, so that a read that started just before the last
 /// version was destroyed still succeeds. After that, the chunk is kept for as long as a reader

@@ -80,6 +80,8 @@ public final class OrphanSweep {
   }
 
   /// Creates a sweep that deletes unknown chunks immediately.
+  ///
+  /// @param proof asserts that no other process uses the store, so that no grace period is needed
   public static OrphanSweep withoutGrace(
       SoleWriter proof, ChunkStore store, Catalog catalog, Clock clock) {
     return new OrphanSweep(store, catalog, Optional::empty, clock, Duration.ZERO, CHUNKS_PER_ROUND);
@@ -114,6 +116,7 @@ public final class OrphanSweep {
     }
     long deleted = 0;
     for (VolumeUsage volume : store.volumes()) {
+      // The hash of a volume's id assigns it to exactly one of the pass's rounds.
       if (Math.floorMod(ChunkSet.hash(volume.id().value()), roundsOfPass)
           == Math.floorMod(roundCounter, roundsOfPass)) {
         deleted += sweep(volume.id());
@@ -164,6 +167,8 @@ public final class OrphanSweep {
     long now = clock.nanoTime();
     Optional<Duration> oldest = oldestWriterAge.get();
     Set<ChunkId> inCatalog = catalog.query(new CatalogQuery.KnownChunks(page));
+    // `nanosSince` starts a chunk's timer on the first call. The second timer, for the commit grace
+    // period, therefore starts only once the chunk has passed the two tests before it.
     List<ChunkId> orphans =
         page.stream()
             .filter(chunk ->
@@ -171,6 +176,7 @@ public final class OrphanSweep {
                     && orphaned(Duration.ofNanos(firstSeen.nanosSince(chunk, now)), oldest, age)
                     && firstSeenWithoutWriter.nanosSince(chunk, now) >= commitGraceNanos)
             .toList();
+    // A workflow step can run for days, and the catalog doesn't know its chunks until it commits.
     if (orphans.isEmpty() || LongStepProtection.hasLongRunningSteps(catalog, clock)) {
       return 0;
     }

@@ -52,6 +52,9 @@ public final class Scrubber {
 
   /// A disk's statistics at the last round, and the period during which no new round is needed
   /// unless they change.
+  ///
+  /// @param failed whether that round had a failure. Skipped rounds are then reported as skipped,
+  ///   so that they don't clear the background task's failure
   private record Survey(
       long volumes, long damagedChunks, long fromMillis, long untilMillis, boolean failed) {
     boolean isStillValid(StoreUsage usage, long nowMillis) {
@@ -62,10 +65,15 @@ public final class Scrubber {
     }
   }
 
+  /// The longest wait for the next round after a round with a failure.
   private static final Duration RETRY_PAUSE = Duration.ofMinutes(1);
+
+  /// How long [#scrubSuspectVolumes] skips a volume after starting to scrub it.
   private static final Duration CHECK_PAUSE = Duration.ofMinutes(10);
 
+  /// When [#scrubSuspectVolumes] last started on each volume.
   private final Map<VolumeId, Long> checkedNanos = new ConcurrentHashMap<>();
+
   private final Map<Path, Survey> surveys = new ConcurrentHashMap<>();
   private final Disks store;
   private final ChunkRepair repair;
@@ -110,6 +118,8 @@ public final class Scrubber {
     long idleMillis = SURVEY_PAUSE.toMillis();
     for (VolumeId volume : times.sortByLongestWait(ids(disk.volumes()), startMillis)) {
       long leftMillis = schedule.every().toMillis() - times.ageMillis(volume, startMillis);
+      // The volumes are sorted by how long they have waited, so if this one isn't due yet, neither
+      // are the rest. The next round is needed when it becomes due, at the latest.
       if (leftMillis > 0) {
         idleMillis = Math.min(idleMillis, leftMillis);
         break;
@@ -209,6 +219,8 @@ public final class Scrubber {
   private ScrubSummary scrubAll(DiskStore disk) {
     long chunks = 0;
     long bytes = 0;
+    // `damaged` is a size-limited list, and `repaired` counts the repairs among its entries. The
+    // two variables that end in `Count` are the totals, listed or not.
     long repaired = 0;
     long damagedCount = 0;
     long repairedCount = 0;
