@@ -29,7 +29,7 @@ final class VolumeOpener {
   private final DiskVolume volume;
   private final Map<Segment, Long> sizes = new HashMap<>();
   private final List<Damage> damage = new ArrayList<>();
-  private boolean clean;
+  private boolean allSegmentsIndexed;
 
   VolumeOpener(DiskVolume volume) {
     this.volume = volume;
@@ -70,8 +70,8 @@ final class VolumeOpener {
     List<String> names = volume.context.io().list(volume.folder);
     findSegments(names);
     IndexFile.Known savedIndex = new IndexFile(volume, names, sizes).load(withIndex);
-    clean = !sizes.isEmpty() && savedIndex.segments().size() == sizes.size();
-    if (!clean) {
+    allSegmentsIndexed = !sizes.isEmpty() && savedIndex.segments().size() == sizes.size();
+    if (!allSegmentsIndexed) {
       syncFolder();
     }
     if (savedIndex.converted() || !withIndex) {
@@ -91,7 +91,7 @@ final class VolumeOpener {
   /// Whether the saved index listed all segments, which implies that their directory entries are
   /// durable.
   boolean indexListedAllSegments() {
-    return clean;
+    return allSegmentsIndexed;
   }
 
   /// Syncs the volume's folder. The previous process may have died before syncing the entry of a
