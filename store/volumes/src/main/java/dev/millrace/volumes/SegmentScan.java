@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the records in a segment file by reading only their headers.
+/// Finds the records in a segment (one of a volume's append-only data files) by reading only their
+/// headers. Every record starts at a multiple of 512 bytes, a unit that is called a *granule*.
 ///
 /// After each header, the scan skips to the end of that record. If there is no valid header there,
 /// it probes every 512 bytes until it finds one, because a crash may have interrupted one write
@@ -41,6 +42,9 @@ final class SegmentScan {
 
   private final Segment segment;
   private final long size;
+
+  /// A read-ahead buffer, which holds `windowBytes` bytes of the file from the offset
+  /// `windowStart`.
   private byte[] window = new byte[0];
 
   private final List<Gap> gaps = new ArrayList<>();
@@ -88,6 +92,8 @@ final class SegmentScan {
           throw e;
         }
         addGap(at, "unreadable: " + IoFailure.reason(e));
+        // This granule may have held a header, whose record could reach the end of the file. The
+        // next intact header lowers that bound, because records don't overlap.
         unreadableEnd = RecordLayout.align(size, RecordLayout.GRANULE_BYTES);
         at += RecordLayout.GRANULE_BYTES;
         continue;

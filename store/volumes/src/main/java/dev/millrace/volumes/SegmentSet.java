@@ -27,6 +27,9 @@ final class SegmentSet {
 
   private @Nullable Segment active;
   private long nextNumber = 1;
+
+  /// The chunk or tombstone at the highest position. The saved index stores it, to check later that
+  /// the index still belongs to these segments.
   private IndexManifest.LastRecord last = IndexManifest.LastRecord.NONE;
 
   SegmentSet(DiskVolume volume) {
@@ -179,6 +182,7 @@ final class SegmentSet {
     });
     segments.remove(segment);
     volume.context.budget().volumeHeapBytes.add(-StoreBudget.SEGMENT_HEAP_BYTES);
+    // The saved index lists the segments, so it has to be saved again.
     volume.context.unsaved().add(volume, 0);
     forgetNeedlessTombstones();
     segment.file.close();

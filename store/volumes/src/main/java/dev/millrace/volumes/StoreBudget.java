@@ -36,9 +36,11 @@ final class StoreBudget {
   /// The estimated heap use of all volumes and their segments.
   final Gauge volumeHeapBytes;
 
+  /// The number of damaged chunks whose ids are held in memory.
   final Gauge damagedChunks =
       new Gauge("damaged-chunks", MAX_DAMAGED_CHUNKS, "replace the disk that fails");
 
+  /// The number of open disks.
   final AtomicInteger disks = new AtomicInteger();
 
   StoreBudget(int saveThreshold, int heldChanges, int openFiles, long volumeHeapBytes) {
@@ -70,7 +72,7 @@ final class StoreBudget {
   }
 
   /// The volume size from which an index is synced when it is saved. A smaller volume can be
-  /// rescanned quickly.
+  /// rescanned quickly. It is 32 MiB with the default `saveThreshold`.
   long syncedVolumeBytes() {
     return 2 * ByteUnits.KIB * saveThreshold;
   }

@@ -4,7 +4,8 @@ package dev.millrace.volumes;
 /// a volume appends to a segment file to delete earlier ones.
 ///
 /// @param local the chunk's number within its volume
-/// @param upToSequence the sequence number of the newest record to delete
+/// @param upToSequence the sequence number of the newest record to delete. A chunk that is written
+///   again later gets a higher number, and so isn't affected
 /// @param segment the segment that contains the dead record
 /// @param offset the offset of the single record to delete, or 0 to delete all of the chunk's
 ///   records up to `upToSequence`

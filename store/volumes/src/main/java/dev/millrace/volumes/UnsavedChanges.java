@@ -27,6 +27,8 @@ final class UnsavedChanges {
   private final Path disk;
   private final ReentrantLock saveLock = new ReentrantLock();
   private final AtomicLong totalWeight = new AtomicLong();
+
+  /// The number of index entries that this disk's volumes hold in memory.
   private final AtomicLong heldEntries = new AtomicLong();
 
   @GuardedBy("this")
@@ -81,6 +83,8 @@ final class UnsavedChanges {
         saveLock.unlock();
       }
     }
+    // All disks share the memory limit. Refuse only if this disk holds more than its share, so that
+    // a disk that can't save its indexes doesn't stop writes to the others.
     if (budget.heldChanges.isFull() && heldEntries.get() > share) {
       throw refusal();
     }

@@ -22,12 +22,18 @@ final class VolumeIndex {
   private final DiskVolume volume;
   private final SegmentSet segments;
   private final TreeMap<Long, IndexEntry> changes = new TreeMap<>(Long::compareUnsigned);
+
+  /// The chunks whose append is *pending*: space is reserved for them, but the append hasn't
+  /// finished yet.
   private Set<Long> pending = Set.of();
 
   /// The saved runs, the newest first.
   private List<IndexRun> runs = List.of();
 
+  /// Increases when the runs are replaced or closed, so that [#get] can tell whether that happened
+  /// while it had released the lock.
   private int runsVersion;
+
   private long nextSequence = 1;
   private long chunkCount;
   private long liveBytes;
@@ -80,6 +86,9 @@ final class VolumeIndex {
       if (changed != null || runs.isEmpty()) {
         return Location.of(changed);
       }
+      // The runs are searched without the lock. If they are replaced or the chunk changes in the
+      // meantime, the result may be stale, so start again. A failed read of a replaced run isn't
+      // damage, because its file may simply have been deleted.
       int version = runsVersion;
       try {
         IndexEntry saved = findUnlocked(runs, local);
@@ -170,6 +179,7 @@ final class VolumeIndex {
     volume.checkOpen();
     account(old, -1);
     account(now, 1);
+    // An entry with zero lengths is a deletion, which hides any entry for the chunk in the runs.
     IndexEntry entry = now == null ? new IndexEntry(local, 0, 0, 0, 0) : now.entry(local);
     if (changes.put(local, entry) == null) {
       volume.context.unsaved().adjustHeldEntries(1);
@@ -197,7 +207,8 @@ final class VolumeIndex {
   }
 
   /// Returns a view for listing a page of chunks. It has all runs, but only the in-memory changes
-  /// from the id `from` onward, and ends those after `chunks` live chunks.
+  /// from the id `from` onward. The changes stop once they include `chunks` live chunks, which is
+  /// enough to fill the page. Deletions don't count toward that limit.
   View view(long from, int chunks) {
     int[] left = {chunks};
     return new View(

@@ -18,7 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Opens a volume. It loads the saved index and replays the records written since, or rebuilds the
-/// index from the segments if there is no usable saved index.
+/// index from the segments (the volume's append-only data files) if there is no usable saved index.
+/// A segment whose header is beyond repair, or belongs to another volume, disk or file, is *set
+/// aside*: it is renamed with the suffix `.damaged`, and reported as damage.
 final class VolumeOpener {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeOpener.class);
   private static final String SET_ASIDE_SUFFIX = ".damaged";
@@ -74,6 +76,8 @@ final class VolumeOpener {
     if (!allSegmentsIndexed) {
       syncFolder();
     }
+    // If the saved index had the old format or was ignored, it must be replaced even if no record
+    // has changed, so flag the volume as unsaved.
     if (savedIndex.converted() || !withIndex) {
       volume.context.unsaved().add(volume, 0);
     }

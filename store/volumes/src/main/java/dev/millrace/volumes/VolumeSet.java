@@ -63,6 +63,8 @@ final class VolumeSet {
     return damage;
   }
 
+  /// @param clean whether the saved index listed all of the volume's data files (segments), which
+  ///   shows that their directory entries are durable. Otherwise the disk's folders need a sync
   private record Opened(DiskVolume volume, List<Damage> damage, boolean clean) {}
 
   /// Opens a volume. If it can't be read, a closed placeholder is kept, so that no new volume is
@@ -211,7 +213,11 @@ final class VolumeSet {
     LOG.error("event=volume-unreadable volume={} reason=\"{}\"", volume.id, cause.getMessage());
   }
 
-  /// Implements [DiskStore#forgetVanished].
+  /// Checks whether a volume's files were deleted or replaced while it was open. If so, the volume
+  /// is reopened from the remaining files, or forgotten if its folder or disk is gone. Implements
+  /// [DiskStore#forgetVanished].
+  ///
+  /// @return whether the volume's chunks may have changed, because of this or an index rebuild
   boolean forgetVanished(VolumeId id) {
     DiskVolume volume = volumes.get(id);
     if (volume == null || (!isReplaced(id) && hasItsFiles(volume))) {

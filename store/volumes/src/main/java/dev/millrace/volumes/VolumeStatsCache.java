@@ -8,6 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Provides a volume's statistics without waiting for a hung disk, which would hold up the node's
 /// report on all its disks. Thread-safe.
+///
+/// The statistics are normally computed under the volume's lock, but some file operations hold that
+/// lock while they wait for the disk. They run through [#changeFiles], which first takes a snapshot
+/// for readers to use in the meantime.
 final class VolumeStatsCache {
   private static final long LOCK_POLL_MILLIS = 50;
 
@@ -31,6 +35,8 @@ final class VolumeStatsCache {
       if (known != null) {
         return known;
       }
+      // Wait only briefly, because the lock's holder may start a file operation. Its snapshot is
+      // then picked up in the next iteration.
       boolean[] locked = {false};
       Waits.uninterrupted(
           () -> locked[0] = volume.lock.tryLock(LOCK_POLL_MILLIS, TimeUnit.MILLISECONDS));
@@ -47,6 +53,8 @@ final class VolumeStatsCache {
   @SuppressWarnings("GuardedBy") // Error Prone does not see a tryLock in a lambda.
   private Figures current() {
     volume.context.totals().statisticsComputations.increment();
+    // In an unreadable volume, every chunk counts as damaged. Report at least one, because the
+    // number of chunks is unknown if the index was never loaded.
     return new Figures(
         new VolumeUsage(
             volume.id,
