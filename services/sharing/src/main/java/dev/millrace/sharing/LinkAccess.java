@@ -163,6 +163,8 @@ final class LinkAccess implements PublicLinks.OpenLink {
         info, (range, sink) -> write(out -> files.get(info.ref(), range, out), sink));
   }
 
+  /// Resolves a visitor's path to a file. The path is relative to the link's folder, and must be
+  /// empty for a link to a single file.
   private ObjectRef ref(String path) {
     if (link.uploads().isPresent() || (!target.folder() && !path.isEmpty())) {
       throw LinkErrors.noFile();
@@ -211,6 +213,8 @@ final class LinkAccess implements PublicLinks.OpenLink {
                   whole.set(range.equals(ByteRange.whole()));
                   return range;
                 }));
+    // A link that has reached its limit still lets a visitor resume an earlier download. This is
+    // only an early check: the request is counted when `Download` sends it.
     if (link.usedUp() && !link.usage().admit(request(object), now()).resumed()) {
       object.close();
       throw LinkErrors.downloadLimitReached();
@@ -380,6 +384,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
     @Override
     public void writeTo(OutputStream sink) {
       if (link.terms().limit().isEmpty()) {
+        // A request from the first byte is counted, and `resumed()` is then always false.
         begin(part().offset() > 0 || countRequest(LinkAccess::countUnresumableDownload).resumed());
         write(object::writeTo, sink);
         return;
@@ -390,6 +395,7 @@ final class LinkAccess implements PublicLinks.OpenLink {
       try {
         write(object::writeTo, counted);
       } catch (RuntimeException e) {
+        // Refund at least one byte, because a refund of 0 says that the request was completed.
         refundUnsentBytes(admission.number(), Math.max(1, part().length() - counted.bytes));
         throw e;
       }

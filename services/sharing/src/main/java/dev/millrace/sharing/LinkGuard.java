@@ -77,6 +77,9 @@ public final class LinkGuard implements PublicLinks {
       checkPassword(row, visitor);
     }
     String pass = passwordHash.map(it -> token.pass(it, now)).orElse("");
+    // A bundle (a link to several files) has a head record, which the token opens, and one member
+    // for each file. Any other link is its own only member. Each member gets the head's id, so that
+    // its downloads are counted in the head's record.
     List<LinkAccess> members =
         LinkErrors.hidingNames(() ->
             links
@@ -109,6 +112,8 @@ public final class LinkGuard implements PublicLinks {
     return new LinkAccess(links, row, caller, "", partialDownloadCounter, reads, handlers);
   }
 
+  /// Returns the reason why a link can't be used at present, if there is one. A link that has
+  /// reached its download limit stays open to a visitor who may be resuming a download.
   private Optional<MillraceException> refusal(StoredLink link, Visitor visitor, long now) {
     if (!links.isStillPermitted(link)) {
       return Optional.of(LinkErrors.unknownLink());

@@ -134,6 +134,7 @@ public final class LinkMoves implements MoveParticipant {
   /// Upload links and links to a pinned version are not affected. Folders shared with an account
   /// are omitted too, because they are reported as changes to that account's permissions.
   private List<Effect> changesOfAccess(Move move) {
+    // `withAncestors` starts with the name itself, which is skipped unless it is a whole bucket.
     List<KeyScope> ancestorFolders =
         Stream.concat(move.sources().stream(), move.targets().stream())
             .flatMap(name -> name.withAncestors().stream().skip(name.path().isEmpty() ? 0 : 1))
@@ -164,7 +165,9 @@ public final class LinkMoves implements MoveParticipant {
     return effects;
   }
 
-  /// Returns whether a link to `link` will cover any of the renamed files at their destination.
+  /// Returns whether a link to `link` will cover any of the renamed files at their destination. It
+  /// will if it covers the whole destination. A link inside the destination will only if a file
+  /// moves to its place: when `a/` moves to `b/`, a link to `b/x/` needs a file in `a/x/`.
   private boolean reaches(KeyScope link, Renamed rename) {
     return link.covers(rename.to())
         || (rename.to().covers(link)

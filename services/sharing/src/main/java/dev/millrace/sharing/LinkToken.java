@@ -45,6 +45,8 @@ final class LinkToken {
     return new LinkToken(HEX.formatHex(keys.unwrap(key).reveal().toArray(), 0, BYTES));
   }
 
+  /// Encrypts the token with the master key. Master keys can only wrap data keys, so the token is
+  /// padded with zeros to the length of one. [#unwrap] removes the padding.
   Wrapped wrap(MasterKeys keys) {
     WrappedKey key = keys.wrap(DataKey.of(Arrays.copyOf(HEX.parseHex(text), DataKey.BYTES)));
     return new Wrapped(key.masterKeyNumber(), HEX.formatHex(key.wrapped().toArray()));
@@ -72,7 +74,8 @@ final class LinkToken {
   }
 
   /// Returns a pass: a temporary token, valid for 12 hours, which proves that a visitor knew the
-  /// link's password. It is derived from the password's salted hash, which visitors don't have.
+  /// link's password. It has the form `EXPIRY_MILLIS.SIGNATURE`. The signature is derived from the
+  /// password's salted hash, which visitors don't have.
   String pass(String passwordHash, long nowMillis) {
     return signed(passwordHash, Long.toString(nowMillis + PASS_MILLIS));
   }

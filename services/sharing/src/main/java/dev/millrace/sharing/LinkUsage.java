@@ -51,6 +51,8 @@ record LinkUsage(long downloads, List<Download> resumable) {
       long chargedBytes,
       boolean complete,
       long lastMillis) {
+    /// Returns what remains of the byte budget. For a 100 MiB file, the whole budget is just under
+    /// 200 MiB until the download is complete, and 116 MiB afterwards.
     long leftBytes() {
       long inFlightBytes =
           Math.min(IN_FLIGHT_BYTES, Math.max(sizeBytes / 2, sizeBytes - MIN_RECEIVED_BYTES));
@@ -101,6 +103,7 @@ record LinkUsage(long downloads, List<Download> resumable) {
             length,
             false,
             nowMillis));
+    // Forget the oldest complete download, or the oldest of all if none is complete.
     if (unexpired.size() > MAX_RESUMABLE) {
       unexpired.remove(
           unexpired.stream().filter(Download::complete).findFirst().orElse(unexpired.getFirst()));

@@ -167,7 +167,9 @@ public final class Links {
     records.change(KIND.replace(read, read.value().with(uploads)));
   }
 
-  /// Returns whether the link's creator would still be allowed to create it.
+  /// Returns whether the link's creator would still be allowed to create it. The recipient of a
+  /// share must also still have an account, and the bucket must not have been deleted and created
+  /// again. For a bundle, one permitted member is enough.
   boolean isStillPermitted(StoredLink link) {
     if (link.hasRole(BundleRole.HEAD)) {
       return members(link).anyMatch(this::isStillPermitted);
@@ -193,6 +195,9 @@ public final class Links {
         right -> parts.rights().require(caller, right, scope.bucket(), scope.path()));
   }
 
+  /// Returns whether a link's file or folder was deleted, or all of them for a bundle. An upload
+  /// link or a share with an account may have an empty folder. It counts as deleted only if a
+  /// deletion has suspended it (`suspendedOver`).
   boolean isDeleted(StoredLink link) {
     if (link.hasRole(BundleRole.HEAD)) {
       return members(link).allMatch(this::isDeleted);
@@ -423,6 +428,8 @@ public final class Links {
           "link " + request.id() + ": only its creator can change it: revoke it instead");
     }
     members(current).forEach(it -> requireRights(caller, it.target().scope(), it.rights()));
+    // A share with an account has no terms, a bundle's member takes them from the head, and an
+    // upload link can't have a download limit.
     if (current.recipient().isPresent()
         || current.hasRole(BundleRole.MEMBER)
         || (current.uploads().isPresent() && request.limit().orElse(0L) != 0)) {

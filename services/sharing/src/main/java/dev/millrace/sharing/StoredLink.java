@@ -59,6 +59,9 @@ record StoredLink(
     MEMBER
   }
 
+  /// An entry in [#BY_USER] or [#BY_RECIPIENT].
+  ///
+  /// @param id the link's id
   record OfUser(String id) {}
 
   record Recipient(String id, String name, Set<Right> rights) {
@@ -112,6 +115,7 @@ record StoredLink(
   /// The settings that the link's creator can change.
   record Terms(Optional<Long> expiresMillis, Optional<Long> limit, Optional<String> passwordHash) {}
 
+  /// Returns the link's key in [#BY_USER]. The time is inverted so that newer links sort first.
   String indexKey(String id) {
     return userId + "/" + HexFormat.of().toHexDigits(Long.MAX_VALUE - createdMillis) + id;
   }
@@ -120,6 +124,7 @@ record StoredLink(
     return terms.expiresMillis.filter(end -> end <= nowMillis).isPresent();
   }
 
+  /// Whether the link has reached its download limit, or either of its upload limits.
   boolean usedUp() {
     return terms.limit.filter(most -> usage.downloads() >= most).isPresent()
         || uploads

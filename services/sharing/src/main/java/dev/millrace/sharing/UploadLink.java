@@ -40,6 +40,10 @@ import java.util.stream.Stream;
 ///
 /// A file is charged to the allowance before its first byte is read, so that concurrent uploads
 /// can't exceed the allowance together. The charge is refunded if nothing was stored.
+///
+/// @param id the link's id
+/// @param granted the link's allowance when the request began: its limits (`mostFiles` and
+///   `mostBytes`), and the amounts already used (`files` and `bytes`)
 record UploadLink(
     Links links, String id, StoredLink.Target target, Allowance granted, Caller visitor)
     implements PublicLinks.Inbox {
@@ -104,6 +108,7 @@ record UploadLink(
             : 0;
     if (sizeBytes > leftBytes || effectiveAllowance.files() >= effectiveAllowance.mostFiles()) {
       recordRefusal();
+      // This throws if the link's own limits are the cause. Otherwise a storage quota is.
       requireRoom(granted, 1, sizeBytes);
       throw new MillraceException(
           ErrorCode.QUOTA_EXCEEDED,

@@ -34,6 +34,10 @@ public record ExternalPerson(
   }
 
   /// Derives a valid account name for the person. The name may already be taken.
+  ///
+  /// The domain and accents are removed. Then each run of other characters than letters and digits
+  /// becomes a hyphen, except for a single dot. For example, `Zoë.O'Neil@example.org` gives
+  /// `zoe.o-neil`.
   public String accountName() {
     String plain =
         Normalizer.normalize(name.split("@", 2)[0], Normalizer.Form.NFKD)

@@ -19,6 +19,8 @@ public record GroupRules(List<String> users, List<String> administrators, List<M
   public record Mapping(String external, String local) {
     private static final String ARROW = "->";
 
+    /// Parses a line such as `Ward 3 Nurses -> nurses`, or returns empty if it is invalid. The
+    /// local name is validated as a `BucketName`, because group names follow the same rules.
     static Optional<Mapping> parse(String line) {
       int arrow = line.lastIndexOf(ARROW);
       if (arrow <= 0) {

@@ -79,6 +79,8 @@ public final class LdapConnector {
           }
         }
         moveToEnd(server);
+        // If `open` failed with a result code that the server sent, the server rejected StartTLS,
+        // because that is the only request that `open` makes.
         failure =
             connection != null || e.getResultCode().isClientSideResultCode()
                 ? ProviderFailures.ofConnection(

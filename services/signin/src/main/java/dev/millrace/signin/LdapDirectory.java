@@ -37,8 +37,11 @@ public final class LdapDirectory implements AutoCloseable {
   /// FreeIPA shows this id to an ordinary search account, and hides `entryUUID`.
   private static final String IPA_ID = "ipaUniqueID";
 
+  /// The prefix that distinguishes a FreeIPA id from an `entryUUID` in a *subject*, which is the
+  /// permanent id by which an account is linked to a person.
   private static final String IPA_SUBJECT = IPA_ID + "=";
 
+  /// An open connection, and the root entry in which the server describes itself.
   private record Bound(LDAPConnection connection, Entry root) {}
 
   /// A person found in the directory, with the DN of their entry.
@@ -169,11 +172,13 @@ public final class LdapDirectory implements AutoCloseable {
   /// hides that id attribute from the search account.
   public Optional<Found> bySubject(String subject) {
     String attribute = subject.startsWith(IPA_SUBJECT) ? IPA_ID : idAttribute();
+    // Active Directory's `objectGUID` is binary, and the subject holds it in hexadecimal.
     Filter filter =
         activeDirectory && subject.matches("[0-9a-f]{32}")
             ? Filter.createEqualityFilter(attribute, HexFormat.of().parseHex(subject))
             : Filter.createEqualityFilter(attribute, subject.replace(IPA_SUBJECT, ""));
     Optional<Found> found = people(filter).stream().findFirst().map(this::read);
+    // Finding nobody proves that the person has left only if the search account can see others.
     if (found.isEmpty()) {
       requirePeopleWith(attribute);
     }
@@ -186,6 +191,7 @@ public final class LdapDirectory implements AutoCloseable {
     requirePeopleWith(visibleIdAttribute());
   }
 
+  /// Returns the standard id attribute, unless the search account can see only FreeIPA's.
   private String visibleIdAttribute() {
     return activeDirectory || showsPeopleWith(idAttribute()) || !showsPeopleWith(IPA_ID)
         ? idAttribute()

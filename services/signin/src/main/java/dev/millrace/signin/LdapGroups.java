@@ -95,6 +95,9 @@ final class LdapGroups {
         .collect(Collectors.toSet());
   }
 
+  /// Returns the normalized DNs of a person's groups in other directories than Active Directory.
+  /// The first search finds the groups that list the person by DN or user name, and the primary
+  /// group (`gidNumber`). Each further search finds the groups that contain the newly found ones.
   private Set<String> transitiveGroups(Entry person) throws LDAPException {
     List<Filter> next = new ArrayList<>(membershipFilters(person));
     LdapDirectory.values(person, "uid")

@@ -138,6 +138,7 @@ final class OpenIdCalls {
     try {
       ExternalHttpClient.Reply reply = client.send(request, IDLE_TIMEOUT);
       try (InputStream body = reply.body()) {
+        // Accept a success, or an OAuth error in response to a posted form.
         return parse(body.readNBytes(RESPONSE_BYTES))
             .filter(fields ->
                 reply.success()

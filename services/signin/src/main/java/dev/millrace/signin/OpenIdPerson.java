@@ -27,6 +27,7 @@ public record OpenIdPerson(
   /// groups because there are too many, or if a subject claim is invalid.
   static OpenIdPerson of(String issuer, Fields claims, SignInSettings settings) {
     String groups = settings.text(SignInKey.OIDC_GROUPS_CLAIM);
+    // A provider signals that it has omitted the groups with one of these two claims.
     if (lacksGroups(claims, settings)
         && (!claims.texts("_claim_names." + groups).isEmpty() || claims.has("hasgroups"))) {
       throw new MillraceException(
@@ -66,6 +67,7 @@ public record OpenIdPerson(
             && !claims.has(settings.text(SignInKey.OIDC_SUBJECT_CLAIM)));
   }
 
+  /// Whether the claims list no groups, although the settings depend on groups.
   private static boolean lacksGroups(Fields claims, SignInSettings settings) {
     return claims.texts(settings.text(SignInKey.OIDC_GROUPS_CLAIM)).isEmpty()
         && !settings.openIdGroups().mentionedGroups().isEmpty();

@@ -155,6 +155,8 @@ public final class OpenIdProvider {
     }
   }
 
+  /// Whether an error could be about the *grant*, which is OAuth's term for the authorization code
+  /// or refresh token that was presented.
   private static boolean mayBeGrantError(Response response) {
     return response.status() == 400 && !CLIENT_OR_PROVIDER_ERRORS.contains(response.error());
   }

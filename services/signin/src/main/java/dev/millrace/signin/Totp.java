@@ -39,6 +39,7 @@ public final class Totp {
     Mac mac = Digests.hmacSha1(secret);
     byte[] hash =
         mac.doFinal(ByteBuffer.allocate(Long.BYTES).putLong(millis / STEP_MILLIS).array());
+    // Dynamic truncation (RFC 4226): the last four bits are the offset at which to read 31 bits.
     int truncated = ByteBuffer.wrap(hash).getInt(hash[hash.length - 1] & 0xf) & Integer.MAX_VALUE;
     return String.format(Locale.ROOT, "%06d", truncated % 1_000_000);
   }

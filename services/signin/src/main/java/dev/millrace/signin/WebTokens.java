@@ -70,13 +70,15 @@ final class WebTokens {
       throw refusal("it is too long");
     }
     var processor = new DefaultJWTProcessor<SecurityContext>();
+    // Accept a plain JWT, an access token (`at+jwt`), or a token that has no type (null).
     processor.setJWSTypeVerifier(
         new DefaultJOSEObjectTypeVerifier<>(
             JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
     processor.setJWSKeySelector(
         new JWSVerificationKeySelector<>(
             JWSAlgorithm.Family.SIGNATURE, (selector, _) -> select(selector)));
-    // Reject tokens that have the `events` claim, because they are logout notifications.
+    // Require the claims `sub` and `exp`. Reject tokens that have the `events` claim, because they
+    // are logout notifications.
     processor.setJWTClaimsSetVerifier(
         new DefaultJWTClaimsVerifier<>(
             new HashSet<>(audiences),

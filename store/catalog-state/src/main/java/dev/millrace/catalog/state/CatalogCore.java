@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 /// buffers the changes, so that each command sees the effects of earlier ones in the same entry.
 /// The entry's changes and its index are then written atomically.
 ///
-/// A refused command changes nothing. The one exception is a command from a balancer that is no
-/// longer the primary, which increments a counter.
+/// A refused command changes nothing. The one exception is a command from a balancer (job
+/// scheduler) that is no longer the primary, which increments a counter.
 ///
 /// Execution is deterministic: the same entries on the same tables produce byte-identical tables
 /// and results, on every node and every time. So that old entries replay unchanged, each entry has
@@ -86,6 +86,8 @@ public final class CatalogCore {
     EntryTime time = recordEntryTime(entry, overlay);
     var usage = new UsageCounter(overlay);
     RecordApplier applier = new RecordApplier(overlay, entry.format(), usage);
+    // The first entry of a higher format records that format. It also starts building the data that
+    // the format adds: the job index, the usage totals for quotas, and the gaps in file histories.
     if (entry.format() >= FeatureFormat.IDS
         && entry.format() > new Rows(overlay).counterValue(Rows.Counter.FORMAT)) {
       overlay.put(Table.META, Rows.Counter.FORMAT.key(), Keys.number(entry.format()));
@@ -144,6 +146,8 @@ public final class CatalogCore {
       Overlay overlay,
       RecordApplier applier,
       UsageCounter usage) {
+    // A `Fenced` command carries the epoch of its balancer's lease. If the lease has another epoch,
+    // that balancer has been replaced.
     if (command instanceof CatalogCommand.Fenced<?> fenced
         && fenced.epoch() != LeaseRows.epoch(overlay, Lease.BALANCER)) {
       return refuseStale(fenced.epoch(), overlay);

@@ -13,6 +13,7 @@ public record CatalogOnlyCounts(
     long smallVersions, long deleteMarkers, long withMetadata, long jobs) {
   /// Reads every version in the users' buckets, and every job, to count them.
   public static CatalogOnlyCounts count(CatalogView view) {
+    // The elements are `smallVersions`, `deleteMarkers` and `withMetadata`, in this order.
     long[] counts = new long[3];
     UsersVersions.forEach(
         view,

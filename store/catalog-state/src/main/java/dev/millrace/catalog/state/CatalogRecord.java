@@ -55,6 +55,7 @@ sealed interface CatalogRecord {
   /// A new or changed row of the volume map.
   record VolumeSet(Volume volume) implements CatalogRecord {}
 
+  /// A chunk is removed from the garbage list, because its bytes have been freed.
   record GarbageForgotten(ChunkId chunk) implements CatalogRecord {}
 
   /// Unreferenced chunks are marked so that nothing can ever refer to them.

@@ -141,6 +141,8 @@ final class CommandDecider {
     return decide(condition.command());
   }
 
+  /// Decides the wrapped command, and then refuses it if its changes would replace or delete a file
+  /// that the overwrite policy protects.
   private Object ifReplaceable(IfReplaceable<?> guarded) {
     int first = records.size();
     // A job that reuses a result records the overwrite policy, so that a rerun of the job can apply
@@ -382,6 +384,7 @@ final class CommandDecider {
             timeMillis,
             bucket.settings().replaces(),
             Optional.empty());
+    // Without versioning, no marker is stored. Removing the null version then deletes the file.
     if (bucket.settings().versioning() != BucketSettings.Versioning.OFF) {
       records.add(new CatalogRecord.VersionAdded(bucket.id(), marker));
     }
@@ -423,6 +426,7 @@ final class CommandDecider {
     throw NotFoundErrors.deleted(ref, version.id());
   }
 
+  /// Creates an open volume. Its epoch starts at 1, or is 0 in formats that have no volume epochs.
   private Volume createVolume(CatalogCommand.CreateVolume create) {
     Volume volume =
         new Volume(
@@ -493,6 +497,8 @@ final class CommandDecider {
     return Done.DONE;
   }
 
+  /// Replaces versions' wrapped data keys after a rotation of the master key, and returns how many
+  /// were replaced. A version is skipped if it is gone, or no longer has the expected wrapped key.
   private Integer rewrap(CatalogCommand.RewrapKeys rewrap) {
     Set<VersionId> replaced = new HashSet<>();
     for (CatalogCommand.Rewrap row : rewrap.rows()) {

@@ -19,6 +19,9 @@ import java.util.Set;
 final class FeedRows {
   private FeedRows() {}
 
+  /// Appends an entry for each version that the command added or removed. A removal is left out if
+  /// the command has already added a version of that key, as an overwrite in an unversioned bucket
+  /// does. A rename appears as an addition under the new name and a removal under the old one.
   static void append(
       Overlay tables, CatalogCommand<?> command, List<CatalogRecord> records, long timeMillis) {
     Set<ObjectRef> written = new HashSet<>();
@@ -59,6 +62,7 @@ final class FeedRows {
       long timeMillis,
       FeedOrigin origin) {
     BucketName bucket = version.bucket();
+    // The `HEAD` record holds the position of the feed's newest entry.
     long position =
         1
             + get(tables, FeedEntry.HEAD, bucket)

@@ -13,6 +13,9 @@ import java.util.stream.Stream;
 /// Records the gaps ([HistoryGap]) that destroyed versions leave in a file's history. A gap is the
 /// period in which a destroyed version was current, and is stored under the id of the next newer
 /// version.
+///
+/// For example, a file has versions from 10:00, 11:00 and 12:00. Destroying the second one stores
+/// the gap from 11:00 to 12:00 under the id of the third.
 final class GapRows {
   private GapRows() {}
 
@@ -35,6 +38,9 @@ final class GapRows {
     }
   }
 
+  /// Gives the removed version's successor one gap that spans up to three: the gap that was stored
+  /// under the removed version, that version's own period, and the successor's existing gap.
+  /// Nothing is recorded in an unversioned bucket, or if the version's id is still in use.
   private static void recordGaps(Overlay tables, long bucketId, ObjectVersion removed) {
     Optional<HistoryGap> earlierGap = get(tables, removed.id().toString());
     earlierGap.ifPresent(_ -> put(tables, removed.id().toString(), Optional.empty()));

@@ -18,6 +18,8 @@ final class HistoryRows {
 
   private HistoryRows() {}
 
+  /// Replaces a job's totals, and adds or replaces the attempts in `change`. Each row is encoded as
+  /// a `JobHistory` that contains only that row's part.
   static void put(Overlay tables, JobId job, JobHistory change) {
     tables.put(
         Table.META,

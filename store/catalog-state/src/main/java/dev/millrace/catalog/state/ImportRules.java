@@ -52,6 +52,8 @@ record ImportRules(ObjectState state, long lockMillis) {
     }
     Stored stored = bucket.settings().applyTo(command.stored(), state.timeMillis());
     ImportOrder order = command.order();
+    // `stored` may have been given the bucket's default retention. With `exactLock`, the source's
+    // lock is used instead.
     var version =
         new StoredVersion(
             bucket.name(),
@@ -121,6 +123,7 @@ record ImportRules(ObjectState state, long lockMillis) {
     replaced.ifPresent(old -> state.remove(bucket, old));
   }
 
+  /// Makes an existing version or delete marker the newest of its key.
   private Done promote(ObjectCommand.Promote command) {
     Bucket bucket = state.bucket(command.ref().bucket());
     ObjectVersion before = find(bucket, command.ref());
@@ -129,6 +132,8 @@ record ImportRules(ObjectState state, long lockMillis) {
     return Done.DONE;
   }
 
+  /// Updates a version's tags and lock to match the source. A retention in governance mode may be
+  /// shortened this way, but not one in compliance mode.
   private Done details(ObjectCommand.ImportDetails command) {
     Bucket bucket = state.bucket(command.ref().bucket());
     if (!(find(bucket, command.ref()) instanceof StoredVersion version)) {

@@ -117,6 +117,7 @@ final class JobDecider {
     for (ObjectRef ref : accept.spec().inputs()) {
       StoredVersion input = input(ref);
       List<ChunkId> chunks = RecordApplier.chunks(input);
+      // At this point, `sources.size()` is the position of the input in the job's list.
       if (!chunks.isEmpty()) {
         records.add(new CatalogRecord.InputHeld(job.id(), sources.size(), chunks));
       }
@@ -330,6 +331,7 @@ final class JobDecider {
               published(accepted).succeeded(timeMillis, totals(sources), result.nodes());
         };
     records.add(new CatalogRecord.JobSet(job));
+    // Point the recorded result at the new copy. It still names the job that computed it.
     records.add(
         new CatalogRecord.ResultRecorded(
             reuse.result(),
@@ -428,6 +430,8 @@ final class JobDecider {
     return ended;
   }
 
+  /// Adds new output files, and deletes earlier outputs by adding delete markers. A removal is
+  /// skipped if its version is no longer current, or if a new file has the same key.
   Done replaceOutputs(
       Bucket bucket, List<CatalogCommand.PublishedFile> files, List<OutputRemoval> removals) {
     decider.addVersions(bucket, files);

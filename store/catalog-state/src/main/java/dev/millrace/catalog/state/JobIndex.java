@@ -51,7 +51,11 @@ final class JobIndex {
   private static final int STEP_INPUTS = 10_000;
 
   private static final byte[] NO_BYTES = {};
+
+  /// The key of the `through` row. The row is missing before indexing starts, holds the row key of
+  /// the oldest indexed job while indexing is in progress, and is empty once it is complete.
   private static final byte[] THROUGH = name("through");
+
   private static final byte[] UNUSED = name("u");
 
   private JobIndex() {}

@@ -77,6 +77,7 @@ final class Listing {
 
   ListPage page() {
     boolean more = false;
+    // No object key contains a NUL, so a prefix that has one matches nothing.
     if (request.prefix().indexOf('\0') < 0) {
       Table table = walksVersions ? Table.VERSIONS : Table.OBJECTS;
       try (CatalogView.RowCursor cursor = rows.view().rows(table)) {
@@ -166,6 +167,7 @@ final class Listing {
     return 0;
   }
 
+  /// Moves the cursor past all rows whose keys begin with `common`.
   private static void skip(CatalogView.RowCursor cursor, byte[] common) {
     for (int i = 0; i < STEPS_BEFORE_SEEK; i++) {
       cursor.next();
@@ -187,6 +189,8 @@ final class Listing {
     ListRequest.Cursor after = request.after().get();
     byte[] key = after.key().getBytes(UTF_8);
     byte[] row = Keys.join(bucket, key);
+    // If the previous page ended with a common prefix, skip everything under it. If it ended with a
+    // key and no version, skip that key. Otherwise, continue after that version.
     if (key.length > 0 && Keys.startsWith(key, prefix) && commonPrefixLength(key) == key.length) {
       startRow = Objects.requireNonNull(Keys.afterPrefix(row));
     } else if (!walksVersions) {

@@ -117,6 +117,8 @@ final class MoveRules {
     Optional<ObjectVersion> atDestination = state.find(target, key.to(), Optional.empty());
     Optional<VersionId> file =
         atDestination.filter(StoredVersion.class::isInstance).map(ObjectVersion::id);
+    // Only a live file replaces the file at the destination. The command says which version it
+    // expects to replace, if any, and is rejected if the destination has changed.
     Optional<VersionId> replaced = isLiveFile ? file : Optional.empty();
     if (!replaced.equals(key.replaced().map(KeyMove.Replaced::current))) {
       throw NotFoundErrors.changed(target.name(), key.to());
@@ -155,6 +157,8 @@ final class MoveRules {
       moved.add(renamed(before, key.to(), isNull));
       state.move(source, before, moved.getLast());
     }
+    // A `MoveRecord` lists a limited number of versions, newest first, so a long history needs
+    // several records.
     for (int first = 0; first < moved.size(); first += MoveRecord.VERSIONS) {
       List<ObjectVersion> part =
           moved.subList(first, Math.min(moved.size(), first + MoveRecord.VERSIONS)).reversed();

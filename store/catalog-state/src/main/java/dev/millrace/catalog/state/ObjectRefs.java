@@ -37,7 +37,8 @@ final class ObjectRefs {
     return rows.version(ref.bucket(), ref.key(), bucket.id(), current.sequence());
   }
 
-  /// Returns a copy of `stored` that is attributed to another job.
+  /// Returns a copy of `stored` that is attributed to another job. The copy has none of the
+  /// original's details, such as its tags, ACL and lock.
   static Stored withProducer(Stored stored, JobId producer) {
     return new Stored(
         stored.sizeBytes(),

@@ -115,6 +115,9 @@ final class ObjectRules {
     Bucket bucket = state.bucket(ref.bucket());
     Optional<ObjectVersion> found = state.find(bucket, ref.key(), ref.version());
     found.ifPresent(version -> require(delete.condition(), version));
+    // As in S3, a delete without a version id adds a delete marker if the bucket keeps versions. It
+    // does so even for a missing key, unless the request's condition needs an existing version. Any
+    // other delete removes the version itself.
     boolean addsDeleteMarker =
         ref.version().isEmpty() && bucket.settings().versioning() != BucketSettings.Versioning.OFF;
     if (addsDeleteMarker && (found.isPresent() || !delete.condition().needsVersion())) {

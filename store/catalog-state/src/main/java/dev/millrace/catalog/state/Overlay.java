@@ -95,7 +95,12 @@ public final class Overlay implements CatalogView {
   private static final class MergedCursor implements RowCursor {
     private final RowCursor base;
     private final NavigableMap<byte[], Optional<byte[]>> changes;
+
+    /// The changes that come after `change`.
     private Iterator<Map.Entry<byte[], Optional<byte[]>>> changed;
+
+    /// The first change at or after the cursor's position, or null if there is none. The cursor is
+    /// at this change or at the base's row, whichever has the smaller key.
     private Map.@Nullable Entry<byte[], Optional<byte[]>> change;
 
     MergedCursor(RowCursor base, NavigableMap<byte[], Optional<byte[]>> changes) {
@@ -122,6 +127,7 @@ public final class Overlay implements CatalogView {
       return base.valid() ? Arrays.compareUnsigned(at.getKey(), base.key()) : -1;
     }
 
+    /// Advances past any removals at the cursor's position, and past the base rows that they hide.
     private void skipRemoved() {
       while (change != null && change.getValue().isEmpty()) {
         int order = compareWithBase(change);

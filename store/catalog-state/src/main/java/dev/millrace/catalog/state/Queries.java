@@ -161,6 +161,8 @@ public final class Queries {
     return page(rows.view().range(Table.TASKS, range), first, RowCodec::task);
   }
 
+  /// Returns a page of the jobs whose results a new job could partly reuse. Such jobs share a hash,
+  /// which is called `kin`.
   private Page<CatalogQuery.ReusableJob> reusableJobs(CatalogQuery.FindReusableJobs find) {
     Page.Filler<CatalogQuery.ReusableJob> page = new Page.Filler<>();
     for (JobId id : rows.reusableJobs(find.kin())) {

@@ -136,6 +136,7 @@ final class RecordApplier {
       case CatalogRecord.PartsKept kept -> {
         tables.put(Table.PARTS, Keys.job(kept.id()), ProvenanceCodec.write(kept.parts()));
         tables.put(Table.KIN, Keys.kin(kept.parts().kin(), kept.id()), NO_BYTES);
+        // Of the jobs with this kin digest, only the newest few keep their parts.
         rows.reusableJobs(kept.parts().kin()).stream()
             .skip(CatalogCommand.PublishJob.KEPT_KIN)
             .forEach(this::dropParts);
