@@ -55,6 +55,11 @@ record OldHome(String name) {
     return withBundles().stream().filter(home -> !home.name.startsWith("0.5.")).toList();
   }
 
+  /// The homes of release 0.7.0 and later.
+  static List<OldHome> withSteps() throws IOException {
+    return withSandboxPolicy().stream().filter(home -> !home.name.startsWith("0.6.")).toList();
+  }
+
   /// The homes whose backup target is kept too.
   static List<OldHome> withBackups() throws IOException {
     return having(BACKUP);

@@ -8,6 +8,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.PublicLinks;
+import dev.millrace.client.operation.AlertOperations;
 import dev.millrace.client.operation.AttentionOperations;
 import dev.millrace.client.operation.EraseOperations;
 import dev.millrace.client.operation.HistoryOperations;
@@ -16,15 +17,20 @@ import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.PolicyOperations;
 import dev.millrace.client.operation.SandboxOperations;
 import dev.millrace.client.operation.SignInOperations;
+import dev.millrace.client.operation.WatcherOperations;
 import dev.millrace.facade.FrontendService;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobSandbox;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Overwrite;
 import dev.millrace.model.ParameterRows;
+import dev.millrace.model.Step;
+import dev.millrace.model.StepResult;
 import dev.millrace.node.EmbeddedNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -87,6 +93,32 @@ final class OldRecordsTest {
 
       String link = old.fact("bundleLinkWithFolders");
       assertThat(list(node.service().links(), link).folders()).containsExactly("first/", "second/");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.millrace.system.releases.OldHome#withSteps")
+  void stepsFailuresWatchersAndAlertSettingsKeepTheirMeaning(OldHome old) throws IOException {
+    try (EmbeddedNode node = EmbeddedNode.open(old.unpack(work), old.soonAfterWriting())) {
+      JobInfo step = node.jobs().progress(JobId.parse(old.fact("step"))).job();
+      assertThat(step.spec().program().settings().step()).map(Step::run).contains("tuesday");
+      assertThat(step.stepResult()).map(StepResult::exitStatus).contains(127);
+
+      JobInfo noClobber = node.jobs().progress(JobId.parse(old.fact("protectedJob"))).job();
+      assertThat(noClobber.spec().options().overwrite())
+          .map(Overwrite::mode)
+          .contains(Overwrite.Mode.NEVER);
+
+      JobInfo failed = node.jobs().progress(JobId.parse(old.fact("failedJob"))).job();
+      assertThat(failed.errorInfo().orElseThrow().details())
+          .containsEntry("reason", "command-not-found");
+
+      assertThat(node.call(WatcherOperations.LIST_WATCHERS, Operation.NONE).watchers())
+          .map(watcher -> watcher.owner() + " on " + watcher.host())
+          .containsExactly("writer on scope");
+      assertThat(node.call(AlertOperations.GET_SETTINGS, Operation.NONE))
+          .isEqualTo(
+              new AlertOperations.AlertSettings(Optional.empty(), "teams", Optional.empty(), true));
     }
   }
 
