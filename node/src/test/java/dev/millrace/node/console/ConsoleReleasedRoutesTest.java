@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.client.access.Role;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -34,9 +36,11 @@ final class ConsoleReleasedRoutesTest {
 
   @Test
   void noReleasedRouteHasDisappeared() throws IOException {
+    List<String> routes =
+        console.routes().stream().map(it -> it.method() + " " + it.template()).sorted().toList();
+    Files.write(Path.of("target/routes.txt"), routes);
     try (InputStream released = requireNonNull(getClass().getResourceAsStream("routes.txt"))) {
-      assertThat(console.routes().stream().map(it -> it.method() + " " + it.template()))
-          .containsAll(new String(released.readAllBytes(), UTF_8).lines().toList());
+      assertThat(routes).containsAll(new String(released.readAllBytes(), UTF_8).lines().toList());
     }
   }
 
