@@ -98,7 +98,7 @@ public final class NetworkLinkProbe {
   private final IntSupplier activeChunkRequests;
   private final Supplier<MachineTraffic> traffic;
   private final Clock clock;
-  private volatile OptionalLong slowLine = OptionalLong.empty();
+  private volatile OptionalLong slowLinkRate = OptionalLong.empty();
 
   /// Whether a measurement for a peer found this node's link slow. If so, `step` measures the link
   /// even without any other reason to suspect it.
@@ -132,7 +132,7 @@ public final class NetworkLinkProbe {
 
   /// Returns the link's bandwidth in bytes per second if it is slow, and otherwise empty.
   public OptionalLong slowLinkBytesPerSecond() {
-    return slowLine;
+    return slowLinkRate;
   }
 
   /// Reports a very slow link as if it were a persistently slow disk, because that is the form in
@@ -142,25 +142,25 @@ public final class NetworkLinkProbe {
   }
 
   private boolean isVerySlow() {
-    return slowLine.orElse(Long.MAX_VALUE) < LocalProblems.CRAWL_BYTES_PER_SECOND;
+    return slowLinkRate.orElse(Long.MAX_VALUE) < LocalProblems.CRAWL_BYTES_PER_SECOND;
   }
 
   /// Measures the link if it is known or suspected to be slow, and wasn't measured recently.
   public void step() {
     if (clock.nanoTime() - nextMeasurementNanos < 0
-        || !(slowLine.isPresent() || slowInCrossCheck || isSuspect())) {
+        || !(slowLinkRate.isPresent() || slowInCrossCheck || isSuspect())) {
       return;
     }
     long rate = slowerDirection();
     slowInCrossCheck = false;
     boolean wasVerySlow = isVerySlow();
-    slowLine = rate < SLOW_BYTES_PER_SECOND ? OptionalLong.of(rate) : OptionalLong.empty();
+    slowLinkRate = rate < SLOW_BYTES_PER_SECOND ? OptionalLong.of(rate) : OptionalLong.empty();
     if (isVerySlow() != wasVerySlow) {
       LOG.info("event=line-measured crawls={}", isVerySlow());
     }
     nextMeasurementNanos =
         clock.nanoTime()
-            + (slowLine.isPresent() && !isVerySlow()
+            + (slowLinkRate.isPresent() && !isVerySlow()
                     ? PAUSE_IF_SLOW_BUT_USABLE
                     : PAUSE_BETWEEN_MEASUREMENTS)
                 .toNanos();
@@ -233,7 +233,7 @@ public final class NetworkLinkProbe {
     }
     boolean stillCrawls =
         isVerySlow() && !all.isEmpty() && rate < LocalProblems.CRAWL_BYTES_PER_SECOND;
-    return stillCrawls ? slowLine.orElseThrow() : NOT_SLOW;
+    return stillCrawls ? slowLinkRate.orElseThrow() : NOT_SLOW;
   }
 
   /// Runs the cross-check, and returns whether the peers' links are to blame for the low `rate`
