@@ -2,8 +2,8 @@ package dev.millrace.cluster;
 
 import dev.millrace.wire.crypto.KeyFingerprint;
 
-/// Reads and changes the catalog's record of which master key is in use. An instance is valid for
-/// one Raft term of the leader. Thread-safe.
+/// Reads and changes the catalog's record of which master key (the cluster's root encryption key)
+/// is in use. An instance is valid for one Raft term of the leader. Thread-safe.
 public interface KeyRegister {
   /// Returns the key in use according to the cluster map. Does not block.
   KeyFingerprint keyInUse();

@@ -82,6 +82,8 @@ public final class OpenVolumes implements VolumeLeases {
       return open(defaultPolicy(), avoid);
     }
     long now = Clock.system().nanoTime();
+    // Keep enough volumes open to write to all disks. For example, 6 disks and a policy that puts
+    // each volume on 2 nodes give 3 volumes.
     int targetPoolSize = Math.clamp(usableDiskCount(now) / policy.members(), 1, MAX_OPEN_VOLUMES);
     Volume volume = pool(policy).next(targetPoolSize, avoid);
     return new VolumeLease(volume, now + LEASE_NANOS, Optional.empty(), OptionalLong.empty());

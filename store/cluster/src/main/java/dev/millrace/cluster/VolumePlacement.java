@@ -32,6 +32,7 @@ public final class VolumePlacement {
   /// for its existing volumes.
   public static final long MIN_FREE_BYTES = 64 * ByteUnits.MIB;
 
+  /// @param logarithm the logarithm of the node's number `u^(1/w)`, which sorts in the same order
   private record WeightedDraw<N>(N node, double logarithm) {}
 
   private VolumePlacement() {}

@@ -57,6 +57,7 @@ final class VolumePool {
     lock.lock();
     try {
       Volume volume = pick(avoid);
+      // Use a suitable volume at once, unless the pool is too small and nobody is refilling it yet.
       if (volume != null && (volumes.size() >= minVolumes || runningFetch != null)) {
         return volume;
       }
@@ -67,6 +68,7 @@ final class VolumePool {
     try {
       return await(more);
     } catch (MillraceException e) {
+      // If there is no space for a new volume, fall back to any open one, ignoring `avoid`.
       Volume any = any();
       if (e.code() == ErrorCode.DISK_FULL && any != null) {
         return any;

@@ -117,8 +117,9 @@ final class VoteFiles {
   }
 
   /// Reconciles Ratis' files with their copies before Ratis starts. If the two votes differ, the
-  /// higher term is kept, and this master is treated as having already voted in it. The voters are
-  /// restored from the copy; if that is outdated, the log still has the newer entry.
+  /// higher term is kept, with a vote for this master itself, so that it can't vote for a second
+  /// candidate in that term. The voters are restored from the copy; if that is outdated, the log
+  /// still has the newer entry.
   synchronized void reconcile(MasterId self) {
     Optional<Vote> ratisVote = read(vote).flatMap(Vote::parse);
     Optional<Vote> copy = readChecked(voteCopy).flatMap(Vote::parse);

@@ -61,7 +61,10 @@ final class VoterMembership implements AutoCloseable {
 
   private volatile String whyClosed = "";
   private volatile String notice = "";
+
+  /// The last term for which [#compareWithLeader] has finished its comparison.
   private long comparedTerm;
+
   private long highestPeerLineage;
   private long lastTryNanos = clock.nanoTime();
   private long backOffNanos;
@@ -214,6 +217,8 @@ final class VoterMembership implements AutoCloseable {
   /// necessarily replace one leader's entries with the other's.
   private void compareWithLeader(Replica open, DivergenceDetector detector) {
     long term = open.term();
+    // `compare` records any divergence, and returns the last term in the leader's history. The
+    // comparison is repeated at each step until that history includes the current term.
     if (term > comparedTerm
         && open.leaderId()
             .filter(leader -> !leader.equals(open.self().id()))
@@ -224,6 +229,7 @@ final class VoterMembership implements AutoCloseable {
     }
   }
 
+  /// Returns the highest lineage known from the other masters or from the cluster map.
   private long lineage() {
     return Math.max(highestPeerLineage, masterPeers.map().lineage());
   }
@@ -297,6 +303,7 @@ final class VoterMembership implements AutoCloseable {
       LOG.info("event=master-awaits-incarnation reason=\"{}\"", e.getMessage());
       return false;
     }
+    // Ignore a grant from a leader whose lineage is older than the cluster's or this folder's.
     if (voter.lineage()
         < Math.max(
             lineage(), CatalogFolder.lineage(config.folder()).map(Lineage::life).orElse(0L))) {
@@ -316,6 +323,8 @@ final class VoterMembership implements AutoCloseable {
   /// lacks entries that this replica knows to be committed. This is checked even if the replica is
   /// being replaced for another reason.
   private boolean lacksCommitted(VoterIdentity granted) {
+    // If the replica was never opened, there is no detector yet. Create one, provided that the
+    // folder has a readable identity from the same Raft group.
     if (divergence == null && CatalogFolder.lineage(config.folder()).isPresent()) {
       FolderIdentity identity = MasterFolder.identity(config.folder());
       if (identity.inCluster() && identity.group().equals(granted.group())) {

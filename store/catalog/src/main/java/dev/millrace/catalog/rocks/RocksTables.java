@@ -279,6 +279,9 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     }
   }
 
+  /// Checks the marker that identifies the layout of this database, or writes it if the database is
+  /// new or has applied no entry. The marker is separate from the data format of the rows, which
+  /// [StoredFormat] checks.
   private void checkFormat(boolean fresh) throws RocksDBException {
     byte[] format = db.get(defaultFamily, latestReadOptions, FORMAT_KEY);
     if (format == null && (fresh || applied.equals(Applied.NOTHING))) {
@@ -498,6 +501,7 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
 
     Cursor(Table table, ReadOptions shared, byte @Nullable [] end) {
       ColumnFamilyHandle family = families.get(table);
+      // A missing table must read as empty, so use the default family with a bound below all keys.
       byte[] before = family == null ? BEFORE_ALL : end;
       bound = before == null ? null : new Slice(before);
       options = bound == null ? shared : new ReadOptions(shared).setIterateUpperBound(bound);

@@ -8,7 +8,9 @@ import java.util.Optional;
 public interface AlertChannel {
   /// A message that an alert has begun or ended.
   ///
+  /// @param key identifies the alert, such as `files-endangered`
   /// @param text a single printable line
+  /// @param begun true if the alert has begun, and false if it has been resolved
   /// @param advice what the operator should do, shown only when the alert begins
   record Notice(String key, String text, boolean begun, String advice) {
     /// Creates a notice about the store's health, which advises running `millrace health`.

@@ -52,7 +52,11 @@ public final class AlertNotifier {
   private AlertChannel channel;
   private final UnaryOperator<Map<String, String>> computeActiveAlerts;
   private final Map<String, Integer> stepsSinceChange = new HashMap<>();
+
+  /// The message of each alert that the channel has been told is active, by alert key. Null until
+  /// it has been loaded from the catalog.
   private @Nullable Map<String, String> reportedAlerts;
+
   private boolean failing;
 
   /// Whether `reportedAlerts` has changes that the catalog lacks.
@@ -109,6 +113,7 @@ public final class AlertNotifier {
       save(reported);
     }
     Map<String, String> active = computeActiveAlerts.apply(Map.copyOf(reported));
+    // An alert has changed if it is active but not reported, or reported but no longer active.
     Set<String> changed = new TreeSet<>(active.keySet());
     changed.addAll(reported.keySet());
     changed.removeIf(key -> active.containsKey(key) == reported.containsKey(key));
@@ -119,6 +124,7 @@ public final class AlertNotifier {
         DutyRun.skipped(); // Nothing was sent, so don't report success.
       } else if (send(AlertChannel.Notice.ofStore(key, text, active.containsKey(key)))) {
         stepsSinceChange.remove(key);
+        // This removes an alert that has ended, because `active` returns null for it.
         reported.compute(key, (_, _) -> active.get(key));
         save(reported);
       }

@@ -124,6 +124,8 @@ public final class AlertRules {
     }
   }
 
+  /// Carries over the earlier alerts whose keys start with `prefix`. Used when it is unknown
+  /// whether their cause is gone.
   private static void keepActive(
       Map<String, String> before, String prefix, Map<String, String> alerts) {
     before.forEach((key, text) -> {

@@ -58,6 +58,7 @@ public enum WebhookFormat {
         : Map.of("Content-Type", "application/json");
   }
 
+  /// Returns the request body. For Discord, each Markdown character is escaped with a backslash.
   String body(AlertChannel.Notice notice) {
     String line = notice.line();
     return switch (this) {

@@ -33,6 +33,7 @@ public final class BandwidthMeter {
               bytes -> NodeId.parse(new String(bytes, StandardCharsets.UTF_8))),
           new Codec<>(BandwidthMeter::write, BandwidthMeter::read));
 
+  /// A call whose payload the receiver throws away. The sender times it.
   static final Procedure<Bytes, Done> DISCARD =
       new Procedure<>(Service.LINES, "discard", Codec.BYTES, Codec.NOTHING);
 

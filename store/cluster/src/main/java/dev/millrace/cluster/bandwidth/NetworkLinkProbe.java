@@ -98,6 +98,8 @@ public final class NetworkLinkProbe {
   private final IntSupplier activeChunkRequests;
   private final Supplier<MachineTraffic> traffic;
   private final Clock clock;
+
+  /// The link's measured rate in bytes per second while it is slow, and otherwise empty.
   private volatile OptionalLong slowLinkRate = OptionalLong.empty();
 
   /// Whether a measurement for a peer found this node's link slow. If so, `step` measures the link
@@ -169,6 +171,8 @@ public final class NetworkLinkProbe {
   /// Returns whether chunk requests have been in progress for `BUSY_STEPS` steps in a row while the
   /// link carried little traffic.
   private boolean isSuspect() {
+    // While there are requests, this counts 1, 2, 3, 1, ... The traffic is measured from the first
+    // step of each such round to its last.
     busySteps = activeChunkRequests.getAsInt() > 0 ? busySteps % BUSY_STEPS + 1 : 0;
     if (busySteps == 1) {
       trafficBefore = traffic.get();
@@ -188,7 +192,8 @@ public final class NetworkLinkProbe {
       return NOT_SLOW;
     }
     long download = ownRate(nodes, Direction.DOWNLOAD);
-    // With only two machines, this node's upload is the download that its peer measures.
+    // Skip the upload if the download is already very slow. Also skip it if there are only two
+    // machines, because this node's upload is then the download that its peer measures.
     return download < LocalProblems.CRAWL_BYTES_PER_SECOND || nodes.size() < PEERS_MEASURED
         ? download
         : Math.min(download, ownRate(nodes, Direction.UPLOAD));
@@ -262,7 +267,8 @@ public final class NetworkLinkProbe {
   }
 
   /// Measures this node's link on behalf of a peer. It first measures against a third machine,
-  /// which is quick if the link is fine. Only if that is slow does it involve the caller.
+  /// which is quick if the link is fine. Only if that is slow does it involve the caller. Returns
+  /// the rate in bytes per second, or `NOT_SLOW` if the link is fine or no third machine can help.
   long crossCheck(NodeId caller, Direction direction) {
     Optional<NodeId> third =
         otherMachines().filter(it -> !host(it).equals(host(caller))).findFirst();

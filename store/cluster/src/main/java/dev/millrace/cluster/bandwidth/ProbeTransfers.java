@@ -93,6 +93,7 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
         all.stream().anyMatch(Timing::isLimitedByBandwidth)
             ? direction.bytes(after) - direction.bytes(before)
             : after.since(before);
+    // Both the overall traffic and the fastest peer's piece give a lower bound, so use the higher.
     long rate =
         Math.max(
             rate(carriedBytes, clock.nanoTime() - startNanos),
@@ -119,6 +120,7 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
         pieceNanos.add(clock.nanoTime() - startNanos);
       } while (pieceNanos.size() < MAX_PIECES && clock.nanoTime() - endNanos < 0);
     } catch (MillraceException _) {
+      // A call that fails quickly was refused. One that fails slowly counts as a very slow piece.
       if (clock.nanoTime() - startNanos < MEASUREMENT_TIME.toNanos()) {
         return new Timing(peer, Long.MAX_VALUE, Long.MAX_VALUE);
       }

@@ -79,6 +79,7 @@ public final class TrafficCounter {
     if (readings++ % READINGS_PER_SELECTION == 0 || !current.keySet().equals(previous.keySet())) {
       selected = select(current.keySet());
     }
+    // Add up the selected interfaces. If none is selected, take the busiest one (rule 4).
     LongBinaryOperator combine = selected.isEmpty() ? Math::max : Long::sum;
     long received = 0;
     long sent = 0;
@@ -108,6 +109,7 @@ public final class TrafficCounter {
     return all;
   }
 
+  /// Returns the interfaces that rules 1 to 3 select, or an empty set if rule 4 applies.
   private Set<String> select(Set<String> names) {
     Optional<String> nodeInterface = ownInterface.get().filter(names::contains);
     Set<String> cards = new HashSet<>();
@@ -119,6 +121,8 @@ public final class TrafficCounter {
     return cards.isEmpty() ? nodeInterface.map(Set::of).orElse(Set.of()) : cards;
   }
 
+  /// Returns the interface itself if it is a network card, and otherwise the cards underneath it.
+  /// In sysfs, a card has a `device` entry, and an interface stacked on `eth0` has `lower_eth0`.
   private Stream<String> cards(String name) {
     return Files.exists(folder(name).resolve("device"))
         ? Stream.of(name)

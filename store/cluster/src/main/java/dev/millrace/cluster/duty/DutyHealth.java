@@ -49,6 +49,7 @@ public record DutyHealth(List<NodeDuties> nodes) {
   public Map<String, String> alerts(Map<String, String> reportedAlerts) {
     Map<String, String> alerts = new TreeMap<>();
     for (NodeDuties node : nodes) {
+      // If the states of a node's tasks are unknown, keep all of its reported alerts active.
       reportedAlerts.forEach((key, text) -> {
         if (node.unknown().isPresent()
             && key.startsWith(ALERT)
@@ -57,6 +58,8 @@ public record DutyHealth(List<NodeDuties> nodes) {
         }
       });
       for (DutyState state : node.states()) {
+        // The key is `duty/TASK/NODE`. For a task of the leader it is just `duty/TASK`, so that the
+        // alert stays the same when another node becomes the leader.
         String key = ALERT + state.name() + (runsOnLeader(state) ? "" : "/" + node.node().brief());
         switch (state.status()) {
           case FAILING, OVERDUE -> alerts.put(key, describe(node.node(), state));

@@ -131,12 +131,16 @@ public final class BalancerController implements Registration {
 
   private LeaseResponse response(NodeId caller, LeaseRequest request) {
     LeaseResponse response = decide(caller, request);
+    // A response that grants, renews or ends a lease must not come from a deposed leader, so have a
+    // quorum confirm the term first. `holds` means that the caller believes it has the lease.
     if (request.holds() || response.epoch() != 0) {
       term.confirm();
     }
     return response;
   }
 
+  /// Renews, withdraws or grants the lease. The response holds the caller's epoch (0 for none), and
+  /// whether the caller is the auxiliary.
   private synchronized LeaseResponse decide(NodeId caller, LeaseRequest request) {
     candidates.recordRequest(caller, request, clock.paced().nanoTime());
     Optional<Member> bestCandidate = auxiliary();
@@ -145,7 +149,8 @@ public final class BalancerController implements Registration {
           && (candidates.mustReplaceHolder(bestCandidate.get(), caller)
               || (request.idle()
                   && candidates.outranks(bestCandidate.get(), caller, view.map())))) {
-
+        // Tell the holder to give way. Its next request carries a new nonce, which frees the lease
+        // for the auxiliary.
         return new LeaseResponse(0, false);
       }
       return new LeaseResponse(leases.renew(Lease.BALANCER).epoch(), false);
@@ -185,6 +190,7 @@ public final class BalancerController implements Registration {
         .isPresent();
   }
 
+  /// Returns the holder, unless its lease has lapsed or it has given the lease up.
   private Optional<Holder> primary() {
     return holder().filter(this::isStillValid);
   }

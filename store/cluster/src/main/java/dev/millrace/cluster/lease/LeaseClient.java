@@ -29,7 +29,11 @@ public final class LeaseClient implements AutoCloseable {
   private final Consumer<HeldLease> onElected;
   private final IdSource ids;
   private final Clock clock;
+
+  /// A random number that is sent with each request, and replaced whenever this node gives up the
+  /// lease. The new value tells the leader that the lease is free.
   private long nonce;
+
   private @Nullable HeldLease lease;
 
   /// @param leader sends a request to the leader
@@ -46,8 +50,11 @@ public final class LeaseClient implements AutoCloseable {
     this.nonce = ids.random64();
   }
 
-  /// Sends one request, and returns the pause before the next. The parameters are those of
-  /// [LeaseRequest]. A response with epoch 0 means that this node doesn't hold the lease.
+  /// Sends one request, and returns the pause before the next. A response with epoch 0 means that
+  /// this node doesn't hold the lease. The other two parameters are status that the leader reports
+  /// (see [LeaseRequest]).
+  ///
+  /// @param idle whether this node has no jobs, so that the lease may pass to a better candidate
   public Duration step(boolean idle, long refusedReports, List<Problem> workerProblems) {
     if (lease != null && lease.ended()) {
       endLease();

@@ -101,6 +101,7 @@ public final class MonitorController implements Registration {
           "monitor of %s: it was started under lease %s, which has been replaced: see 'millrace monitors'"
               .formatted(machine, startEpoch));
     }
+    // If a sibling holds the lease in order to restart this monitor, take the lease back.
     if (leases.acquire(name, machine, REPORT_TIMEOUT).isEmpty()) {
       leases.assign(name, Optional.of(machine), REPORT_TIMEOUT);
     }
@@ -108,6 +109,8 @@ public final class MonitorController implements Registration {
     return monitors().stream().filter(other -> !other.machine().equals(machine)).toList();
   }
 
+  /// Gives `sibling` the lease of a machine whose monitor is silent, which entitles it to restart
+  /// that monitor. A monitor that was stopped on purpose has no holder, and is never restarted.
   private synchronized Lease restart(String sibling, String machine) {
     String name = leaseName(machine);
     return leases

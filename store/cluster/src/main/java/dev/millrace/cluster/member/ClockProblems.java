@@ -12,7 +12,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/// Builds the warnings about wrong clocks that `millrace health` shows.
+/// Builds the warnings about wrong clocks that `millrace health` shows. The last argument of a
+/// [Problem] is true if it is only a reminder, which doesn't make the cluster unhealthy.
 public final class ClockProblems {
   /// The smallest clock discrepancy that is considered serious. Switching a machine off overnight
   /// causes a smaller one.
@@ -24,6 +25,7 @@ public final class ClockProblems {
   ///
   /// @param ahead how far each node's clock is ahead of `leaderMillis`
   static List<Problem> of(Map<Member, Duration> ahead, long leaderMillis) {
+    // Clocks that show an impossibly early date, as after a dead battery, can't form the majority.
     Duration majorityOffset =
         majorityOffset(
             ahead.values().stream()

@@ -35,6 +35,8 @@ public record ClockVote(long millis, long atNanos, boolean confirmed) {
             .filter(it -> it.millis() >= Clock.FIRST_PLAUSIBLE_MILLIS)
             .sorted(Comparator.comparingLong(Reading::millis).reversed())
             .toList();
+    // Try each reading, latest first, as the earliest of a group. The group consists of the
+    // readings that are at most the tolerance ahead of it.
     for (Reading slowest : sorted) {
       List<String> hosts =
           sorted.stream()

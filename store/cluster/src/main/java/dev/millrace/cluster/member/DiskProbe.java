@@ -58,6 +58,7 @@ public final class DiskProbe {
     Sample worst = new Sample(folders.getFirst(), Duration.ZERO);
     for (Path folder : folders) {
       running = new Running(folder, clock.nanoTime());
+      // Sync only the first folder on each device.
       if (device(folder).filter(devices::add).isPresent()) {
         sync.accept(folder);
       }
@@ -69,6 +70,8 @@ public final class DiskProbe {
     running = null;
   }
 
+  /// Returns the probe in progress if it has already taken longer than `worstSoFar`, and otherwise
+  /// `worstSoFar`. A hung disk thus shows up although its probe never finishes.
   private Sample worseOfRunningProbeAnd(Sample worstSoFar) {
     Running now = running;
     Duration waited = Duration.ofNanos(now == null ? 0 : clock.nanoTime() - now.startNanos());

@@ -59,6 +59,7 @@ final class MembershipRules {
   ///   newer
   static Registry beginLineage(
       Registry old, long lineage, List<Member> members, Bytes secrets, long nowMillis) {
+    // Remove the old members that aren't in `members`, only to collect their keys as removed keys.
     Registry rest = old;
     for (Member member : old.members()) {
       if (members.stream().noneMatch(kept -> kept.curveKey().equals(member.curveKey()))) {

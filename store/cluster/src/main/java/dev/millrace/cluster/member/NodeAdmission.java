@@ -35,7 +35,8 @@ import java.util.regex.Pattern;
 /// (its *home*). This class has no side effects: a refusal is thrown as an exception.
 ///
 /// @param from the node's identity, whose key has been verified
-/// @param running the [#conflictingMembers] that have just responded to a probe
+/// @param running the members that conflict with this node (see [#conflictingMembers]) and have
+///   just responded to a probe
 /// @param nowMillis the leader's time when the HELLO arrived
 /// @param format the storage format version that the cluster uses
 record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMillis, int format) {
@@ -73,6 +74,8 @@ record NodeAdmission(Identity from, Hello hello, Set<NodeId> running, long nowMi
           "it supports protocol versions %d to %d, but the cluster uses version %d: upgrade whichever is older"
               .formatted(hello.lowestVersion(), hello.highestVersion(), Call.VERSION));
     }
+    // The lineage increases with each restore or recovery of the catalog. If the node knows a later
+    // one, this leader is outdated.
     if (hello.claim() instanceof Hello.Rejoin member && member.lineage() > registry.lineage()) {
       throw new MillraceException(
           ErrorCode.NOT_LEADER, "master: the cluster was recovered without it: ask another one");

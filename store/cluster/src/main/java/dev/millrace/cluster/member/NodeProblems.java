@@ -137,6 +137,7 @@ final class NodeProblems {
     for (Member from : members) {
       for (Member to : members) {
         boolean bothWays = partitions.of(to.id()).contains(from.id());
+        // If neither node can reach the other, report the pair only once, with the lower id first.
         if (partitions.of(from.id()).contains(to.id())
             && !(bothWays && from.id().compareTo(to.id()) > 0)) {
           problems.add(

@@ -51,7 +51,9 @@ final class NodeTable {
   private static final Duration SILENCE_MEMORY = Duration.ofSeconds(30);
 
   private static final class Entry {
+    /// The node's longest recent silence that has ended.
     final RecentMaximum silences;
+
     Liveness liveness;
 
     /// How long the node had been silent at the last step, or 0 if it has no session.
@@ -165,6 +167,8 @@ final class NodeTable {
     if (silence >= lostAfterNanos) {
       return Liveness.LOST;
     }
+    // A shorter silence than at the last step means that the node has been heard from, so remember
+    // how long the previous silence lasted.
     if (silence < entry.silenceNanos) {
       entry.silences.add(time, entry.silenceNanos);
     }
@@ -213,6 +217,7 @@ final class NodeTable {
             .mapToLong(entry -> entry.lostNanos)
             .sorted()
             .toArray();
+    // Look for `half + 1` consecutive losses within `lost-after`. With 5 nodes, that is 3 losses.
     int half = nodes.size() / 2;
     return IntStream.range(half, losses.length)
         .anyMatch(last -> losses[last] - losses[last - half] <= lostAfterNanos);

@@ -61,12 +61,16 @@ final class NodeWatch implements Registration {
 
   /// The latest information received from a node.
   private static final class LastReport {
+    /// The message with which the node opened its session, or null if it hasn't connected yet.
     volatile @Nullable Ready ready;
+
     volatile NodeUsage usage = NodeUsage.UNKNOWN;
     volatile Duration roundTrip = Duration.ZERO;
     volatile Duration clockAhead = Duration.ZERO;
     volatile LocalProblems localProblems = LocalProblems.NONE;
     volatile int activeRequests;
+
+    /// The epoch of the map that the node has, according to its last heartbeat.
     volatile long mapEpoch;
 
     // The time and map epoch of the last probe.
@@ -215,6 +219,8 @@ final class NodeWatch implements Registration {
         map.members().stream().filter(member -> lastReportOf(member.id()).leaderConnects).toList());
   }
 
+  /// Whether to probe a member now. A probe is due at once if the map has changed since the last
+  /// one, and otherwise after the normal or the urgent interval.
   private synchronized boolean isProbeDue(Member member, long mapEpoch) {
     LastReport node = lastReportOf(member.id());
     boolean urgent =
@@ -330,6 +336,8 @@ final class NodeWatch implements Registration {
     return lastReportOf(node).localProblems;
   }
 
+  /// Combines what the live nodes report about themselves: which other live nodes each can't reach,
+  /// which have a very slow network link, and which have a hung data directory.
   Partitions partitions() {
     List<NodeId> open = liveMembers().stream().map(Member::id).toList();
     Map<NodeId, Set<NodeId>> cuts = new HashMap<>();

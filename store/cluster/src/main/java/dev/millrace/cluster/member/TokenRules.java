@@ -29,7 +29,8 @@ final class TokenRules {
 
   private TokenRules() {}
 
-  /// Adds a token, and forgets those that expired long ago.
+  /// Adds a token, and forgets those that expired more than an hour ago. If the list is full, it
+  /// forgets all unusable tokens instead, to make space.
   static Registry add(Registry registry, TokenInfo info, Bytes secret, long nowMillis) {
     if (info.roles().isEmpty() || info.usesLeft() < 1 || info.expiresMillis() <= nowMillis) {
       throw MillraceException.invalid(

@@ -45,6 +45,7 @@ final class PartPlacement {
         NodeId node = nodes.get(Math.floorMod((long) first + partIndex++, nodes.size()));
         if (!volume.members().contains(node)) {
           List<NodeId> sources = new ArrayList<>(volume.members());
+          // Vary the first source, so that the fetches are spread over the chunk's holders.
           Collections.rotate(sources, partIndex);
           Part part = new Part(extent.chunk(), frame, Math.min(PartCalls.FRAMES, frames - frame));
           placed.computeIfAbsent(node, _ -> new ArrayList<>()).add(new Located(part, sources));

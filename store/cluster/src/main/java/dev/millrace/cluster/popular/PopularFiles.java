@@ -83,6 +83,8 @@ public final class PopularFiles {
   /// Whether a file has become popular since the last placement.
   private final AtomicBoolean changed = new AtomicBoolean();
 
+  /// For each popular file, the parts that each node should cache. A `Located` is a part together
+  /// with nodes that have it.
   private volatile Map<ObjectRef, Map<NodeId, List<Located>>> placed = Map.of();
 
   /// The parts that each node last reported as cached. There is an entry for every node that may
@@ -118,6 +120,8 @@ public final class PopularFiles {
     return Registration.of(serve(procedures), duties.start(Duty.POPULAR_FILES, this::step));
   }
 
+  /// Tells a gateway how often a file has been downloaded, and which of its parts are cached on
+  /// which live node.
   private Spread response(Request request) {
     long requests = count(request);
     List<Located> cached = new ArrayList<>();
@@ -135,6 +139,7 @@ public final class PopularFiles {
     return new Spread(requests, cached);
   }
 
+  /// Counts the request if it starts a download, and returns the file's download count.
   private synchronized long count(Request request) {
     RequestCount before = requestCounts.get(request.version());
     long requests = before == null ? 0 : before.requests();
@@ -176,12 +181,15 @@ public final class PopularFiles {
       placePopularFiles();
     }
     Map<NodeId, List<Located>> assignedParts = new HashMap<>();
+    // Include every node that may have parts, so that one with none left gets an empty order.
     cachedParts.keySet().forEach(node -> assignedParts.put(node, new ArrayList<>()));
     placed
         .values()
         .forEach(file ->
             file.forEach((node, parts) ->
                 assignedParts.computeIfAbsent(node, _ -> new ArrayList<>()).addAll(parts)));
+    // After a new placement, every node gets its order. In between, only those do that still lack a
+    // part and whose last order didn't fail.
     assignedParts.entrySet().stream()
         .filter(order ->
             due

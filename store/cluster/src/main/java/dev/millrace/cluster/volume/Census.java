@@ -105,7 +105,9 @@ final class Census {
   }
 
   /// Whether a count of a large volume is due only because of writes, deletes or elapsed time. Such
-  /// a count may find orphans, but isn't expected to find new losses.
+  /// a count may find orphans, but isn't expected to find new losses. This requires that the epoch
+  /// is unchanged, and that every holder's copy was verified and can be assumed to lack no further
+  /// chunks.
   private static boolean isRoutine(VolumeStatus status, List<StorageHost> holders) {
     return status
             .census()
@@ -144,6 +146,9 @@ final class Census {
     }
   }
 
+  /// Whether a volume has never been counted, was last counted a day ago, or has changed since its
+  /// count. It has changed if its epoch, its holders or one of their copies differs, or if the
+  /// fingerprint shows that versions with chunks in it were added or removed.
   private boolean isDue(VolumeStatus status, List<StorageHost> holders) {
     CensusResult count = status.census().orElse(null);
     return count == null
@@ -177,6 +182,8 @@ final class Census {
           survey.toCensusResult(
               status.volume(), holders, status.demand().fingerprint(), clock.nanoTime());
       volumeTable.recordCensus(status.id(), count);
+      // The survey lists only intact chunks. Add the damaged ones that the holders report, because
+      // they can be orphans too.
       ChunkSet stored =
           holders.stream()
               .flatMap(host -> host.holding(status.volume()).stream())

@@ -37,6 +37,8 @@ record CensusResult(
   ///   costs no memory
   record Copy(
       long revision, Optional<Inventory.Holding> holding, int missingCount, ChunkSet missing) {
+    /// @param named the chunks that the catalog references
+    /// @param held the intact chunks that the node has
     static Copy at(StorageHost host, Volume volume, ChunkSet named, ChunkSet held) {
       ChunkSet missing = named.minus(held);
       return new Copy(
@@ -50,6 +52,8 @@ record CensusResult(
       return missingCount == 0;
     }
 
+    /// Whether the node has a referenced chunk. For an incomplete copy, an empty `missing` means
+    /// that it has none.
     boolean has(long chunkNumber) {
       return complete() || (!missing.isEmpty() && !missing.contains(chunkNumber));
     }

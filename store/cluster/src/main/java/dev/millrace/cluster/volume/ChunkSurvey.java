@@ -82,6 +82,8 @@ record ChunkSurvey(ChunkSet referenced, Map<NodeId, ChunkSet> held) {
             && hosts.stream()
                 .flatMap(host -> host.holding(volumeRow).stream())
                 .noneMatch(copy -> copy.epoch().open());
+    // A chunk is unreadable if fewer nodes have it than a read needs. The volume is settled if it
+    // is closed to writes and all of its acknowledged chunks have been committed.
     return new CensusResult(
         volumeRow.epoch(),
         fingerprint,

@@ -67,6 +67,8 @@ final class ClusterGarbageCollector {
       OrphanAges orphans,
       ChunkReaders readers,
       Clock clock) {
+    // While a backup is reading a snapshot, all chunks count as being read, unless a storage node
+    // has run out of space.
     this.readers =
         GarbageHold.wrap(
             readers,

@@ -60,6 +60,7 @@ final class Decommissioning {
         refuseLastCopy(host.get());
       }
       Optional<String> blocker = blockingReason(node, hosts);
+      // If some node is only briefly unresponsive, the drain may be possible in a moment.
       if (blocker.isPresent()
           && !hosts.where(other -> other.presence() == StorageHost.Presence.DOUBTFUL).isEmpty()) {
         throw new MillraceException(
@@ -229,8 +230,9 @@ final class Decommissioning {
                 && (volumeTable.isClaimed(status.id()) || !membersHaveAllChunks(status)));
   }
 
-  /// Whether a node still has leftover parts of an erasure-coded volume that are being deleted or
-  /// may be needed.
+  /// Whether a node still has leftovers from erasure coding that are being deleted or may be
+  /// needed. A leftover is a shard of any volume, or a whole copy of a volume that is erasure-coded
+  /// (striped). It may be needed if its volume has had no census yet, or has unreadable chunks.
   private boolean keepsShards(StorageHost host) {
     StorageHosts hosts = storage.hosts();
     return volumeTable.all().stream()

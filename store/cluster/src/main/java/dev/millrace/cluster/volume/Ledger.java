@@ -204,6 +204,8 @@ final class Ledger {
     refresh(this::isDue);
   }
 
+  /// Applies the pauses from the table in the class comment. In a small store, every change of the
+  /// basis counts as urgent.
   private boolean isDue(LastCount known) {
     Duration sinceLastCount = Duration.ofNanos(clock.nanoTime() - known.endNanos());
     if (sinceLastCount.compareTo(known.took()) < 0) {
@@ -317,6 +319,8 @@ final class Ledger {
       after = page.last() ? Optional.empty() : Optional.of(ObjectRef.of(page.entries().getLast()));
     } while (after.isPresent());
     Set<StoragePolicy> inUse = Set.copyOf(basis.policies().values());
+    // Record what redundancy each volume needs, unless the bucket policies changed during the
+    // count, which makes the result outdated.
     if (basis.policies().equals(policies())) {
       before.forEach(status -> scope.recordDemand(status.id(), tally.demand(status, inUse)));
     }
@@ -330,6 +334,8 @@ final class Ledger {
         Duration.ofNanos(now - startNanos));
   }
 
+  /// Describes what a volume lacks. Returns empty if it needs no change of policy, has enough
+  /// members that aren't lost, and all their copies are verified and complete.
   private static Optional<VolumeDeficit> deficit(VolumeStatus status, StorageHosts hosts) {
     List<StorageHost> present =
         hosts.members(status.volume()).stream().filter(host -> !host.lostOrGone()).toList();

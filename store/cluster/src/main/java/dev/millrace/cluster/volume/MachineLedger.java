@@ -63,6 +63,7 @@ public final class MachineLedger {
     this.node = volumes.node();
     this.catalogRevision = catalogRevision;
     this.volumeTable = new VolumeTable(catalog);
+    // Present this node as the only member of a cluster, so that the cluster's code can be reused.
     var onlyMember =
         new Member(
             node,

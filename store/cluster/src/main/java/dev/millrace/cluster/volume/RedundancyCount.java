@@ -125,6 +125,7 @@ final class RedundancyCount {
               }));
     }
 
+    /// Includes a chunk in the volume's fingerprint, and grades it against its bucket's policy.
     Grade add(long chunkNumber, StoragePolicy policy) {
       fingerprint += ChunkSet.hash(chunkNumber);
       Grade gradeIfOnAllMembers = grades.computeIfAbsent(policy, _ -> grade(policy, members));
@@ -154,6 +155,10 @@ final class RedundancyCount {
 
   /// Counts a version. Backup copies of the catalog affect what repairs are needed, but are left
   /// out of the reported counts.
+  ///
+  /// A version with chunks gets the grade of its worst chunk. An inline version is stored in the
+  /// catalog, so it has one copy per failure domain with a master. Its target is that of its
+  /// policy, but at most `ENOUGH_MASTERS` and at most the number of failure domains.
   void add(StoredVersion version, StoragePolicy policy) {
     boolean reported = !version.bucket().equals(BucketName.CATALOG);
     boolean inSystemBucket = UploadPart.policyBucket(version).system();
@@ -208,7 +213,8 @@ final class RedundancyCount {
   }
 
   /// Grades a chunk by comparing the number of failures that it would survive with the number that
-  /// its policy promises.
+  /// its policy promises. For example, a chunk with 4 data and 2 parity shards should survive two.
+  /// With shards in 5 failure domains it is below its target, and with 4 it is at risk.
   private Grade gradeByTolerance(
       StoragePolicy layout, StoragePolicy policy, List<StorageHost> holders) {
     if (holders.size() < layout.needed()) {

@@ -145,6 +145,7 @@ final class Repair {
   private ChunkSurvey copy(Volume row, List<StorageHost> involved) {
     ChunkSurvey before = ChunkSurvey.take(row, involved, catalog, storage);
     ChunkSet wanted = before.requiredOnMembers(row);
+    // Fill the planned receivers, and any other member that can be written to.
     List<StorageHost> toFill =
         move.members().stream()
             .filter(host ->
@@ -158,6 +159,8 @@ final class Repair {
     if (verifying.isEmpty() && !move.dropped().isEmpty()) {
       verifying = List.of(move.members().getFirst());
     }
+    // Pulling a chunk that a member already has makes the member read and verify it. A verifying
+    // member therefore pulls all of its chunks, while the others pull only what they lack.
     for (StorageHost host : move.members()) {
       if (verifying.contains(host) || toFill.contains(host)) {
         ChunkSet requiredChunks = toFill.contains(host) ? wanted : before.heldBy(host.id());
@@ -174,6 +177,8 @@ final class Repair {
     require(
         after.referenced().minus(after.heldAnywhere()).size() <= move.status().unreadableCount(),
         "more chunks are damaged than was known");
+    // Check that the filled members have all required chunks that still exist anywhere. If copies
+    // are going to be deleted, the other members must have all such referenced chunks too.
     for (StorageHost host : move.dropped().isEmpty() ? toFill : move.members()) {
       ChunkSet requiredChunks =
           (toFill.contains(host) ? wanted.plus(after.referenced()) : after.referenced())
@@ -249,6 +254,8 @@ final class Repair {
     }
     onlyOnDropped = onlyOnDropped.minus(survey.heldByAny(row.members()));
     for (ChunkSet part : onlyOnDropped.parts(Limits.PAGE_ENTRIES)) {
+      // The catalog skips chunks that are referenced or listed as garbage, so a lower count means
+      // that one of them may still be needed.
       int condemned = catalog.execute(new CatalogCommand.CondemnChunks(part.ids(volume))).size();
       require(
           condemned == part.size(),
