@@ -152,10 +152,10 @@ final class FolderTimes {
     update(folder, time, 0);
   }
 
-  private synchronized void update(String folder, Instant time, long difference) {
+  private synchronized void update(String folder, Instant time, long nameHashDelta) {
     State old = state(folder);
     folders.put(
-        folder, new State(time, old.nameHashSum().map(sum -> sum + difference), old.dueNanos()));
+        folder, new State(time, old.nameHashSum().map(sum -> sum + nameHashDelta), old.dueNanos()));
   }
 
   private synchronized State state(String folder) {
