@@ -52,10 +52,13 @@ record OpenMultipart(
     details().encryption().require(customerKey);
     VersionId id = objects.newId();
     Stored head = upload.head();
+    // Describe the part, without content as yet. Its metadata records the source, if it is a copy.
     var empty =
         Stored.plain(0, "", head.content(), head.key(), Optional.empty())
             .withMetadata(CopySources.partMetadata(objects.catalog(), bucket, body))
             .with(ObjectDetails.NONE.with(details().encryption()));
+    // The last four arguments mean: a single piece, never inline in the catalog, with an MD5, and
+    // accepted with fewer copies than the policy requires.
     var writeSpec =
         new VersionWriteSpec(bucket, recoveryName(number), id, head.key(), 0, false, true, false);
     try {
@@ -110,6 +113,7 @@ record OpenMultipart(
     Whole whole = validateParts.apply(parts);
     Check.that(parts.size() == numbers.size(), "%d parts of %d", parts.size(), numbers.size());
     Manifest all = Manifest.concatenation(found.stream().map(OpenMultipart::manifest).toList());
+    // Record each part's number and size. Its checksum is kept only if the whole object has one.
     List<ObjectDetails.Part> sizes =
         parts.stream()
             .map(part ->

@@ -112,6 +112,7 @@ final class OutgoingChunk {
 
     @Override
     public final boolean await(int frame, Duration atMost) {
+      // A `frame` past the end of this part means waiting for the whole chunk.
       int all = source.fill.frames();
       boolean inside = frame < EncryptedChunk.frameCount(plainBytes());
       return source.fill.await(inside ? Math.min(all, chunkFramesNeeded(frame)) : all, atMost);

@@ -85,6 +85,7 @@ final class PlannedNodes implements StorageNodes, Grants, AutoCloseable {
 
   @Override
   public StorageNodes.Reachability reachability(NodeId node) {
+    // A silent node is one that the cluster's leader isn't hearing from.
     return pass(node).silent()
         ? StorageNodes.Reachability.SILENT
         : StorageNodes.Reachability.NETWORK;

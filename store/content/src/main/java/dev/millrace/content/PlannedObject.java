@@ -77,6 +77,8 @@ final class PlannedObject implements OpenObject {
     }
   }
 
+  /// Reads the range from the storage nodes. Writes nothing unless every node accepts a connection,
+  /// apart from those that the plan marks as `silent` (unresponsive).
   private void readDirectly(OutputStream sink) {
     List<Endpoint> addresses =
         plan.volumes().stream()
@@ -107,6 +109,8 @@ final class PlannedObject implements OpenObject {
     }
   }
 
+  /// Counts the bytes in `writtenBytes`, so that the gateway can continue where the direct read
+  /// stopped.
   private final class Counted extends FilterOutputStream {
     Counted(OutputStream sink) {
       super(sink);

@@ -21,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A direct upload: the client encrypts the chunks itself, and sends them to the storage nodes that
-/// a gateway assigns.
+/// a gateway assigns. The gateway tracks the upload as a *write plan*. This class acts as the
+/// ordinary content writer's [ChunkAllocator], and forwards its requests to that plan.
 final class PlannedPut implements ChunkAllocator {
   private static final Logger LOG = LoggerFactory.getLogger(PlannedPut.class);
 
@@ -77,6 +78,7 @@ final class PlannedPut implements ChunkAllocator {
     return new Manifest(extents, Optional.empty(), OptionalLong.empty());
   }
 
+  /// Aborts the plan, which makes the gateway free all the chunks that it has assigned.
   @Override
   public void free(List<Extent> extents) {
     abort();

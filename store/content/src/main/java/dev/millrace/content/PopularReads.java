@@ -63,6 +63,7 @@ public final class PopularReads implements SharedReads {
     this.peers = peers;
   }
 
+  /// Looks up the nodes that store each volume, and also tells the reader about cached parts.
   private record CachedRows(VolumeRows rows, CachedParts parts) implements VolumeRows {
     @Override
     public Volume volume(VolumeId id) {
@@ -87,6 +88,8 @@ public final class PopularReads implements SharedReads {
     ObjectInfo info = ObjectInfo.of(version);
     ByteRange range = chooseRange.apply(info);
     ByteRange.Resolved part = range.resolve(version.sizeBytes());
+    // `parts` is filled by the callback below, just before the first byte is sent. Only a range
+    // that starts at the beginning of the file is reported to the leader as a download.
     CachedParts parts = new CachedParts();
     VolumeRows rows = new CachedRows(new LocatedRows(located.volumes(), store.rows()), parts);
     return new StoredObject(
@@ -119,8 +122,11 @@ public final class PopularReads implements SharedReads {
     PartCalls.Spread spread = spread(info.ref());
     LocatedVersion located = files.locate(info.ref());
     Stored stored = LocalFiles.requireStored(info.ref(), located.version()).stored();
+    // A visitor can't read from nodes that require the cluster's TLS, or read erasure-coded
+    // (striped) volumes. The plan then lists no chunks, and the gateway relays the bytes.
     boolean direct = !nodes.alwaysTls() && located.volumes().stream().noneMatch(Volume::striped);
     List<Extent> all = direct ? stored.content().extents() : List.of();
+    // Find the chunk that contains the byte `from`, and the file offset at which that chunk starts.
     int first = 0;
     long offset = 0;
     while (first < all.size() && offset + all.get(first).lengthBytes() <= from) {
@@ -186,6 +192,7 @@ public final class PopularReads implements SharedReads {
     return chunks;
   }
 
+  /// Describes the permission to read one chunk from one node.
   private static ChunkUse use(NodeId node, ChunkId chunk) {
     return new ChunkUse(
         node, new Access(Access.Operation.READ, chunk.volume(), 0, Optional.of(chunk), 0));

@@ -87,6 +87,8 @@ final class PresenceCheck {
             statOnMembers(rows.refresh(chunk.volume()), chunk, retries.timeoutNanos(), failures));
   }
 
+  /// Asks the members in turn until enough of them have the chunk for a read: one if the volume is
+  /// replicated, or as many as it has data shards if it is erasure-coded.
   private Optional<ChunkInfo> statOnMembers(
       Volume volume, ChunkId chunk, long timeoutNanos, Consumer<ErrorCode> failures) {
     int stillNeeded = volume.policy().needed();

@@ -58,6 +58,7 @@ public final class QuotaCheck {
     long files = Long.MAX_VALUE;
     for (Map.Entry<QuotaScope, Quota> quota : quotas(records, bucket).entrySet()) {
       StorageUse use = records.use(quota.getKey());
+      // Lower each result to what this quota has left, but not below 0.
       bytes =
           Math.clamp(
               quota.getValue().bytes().map(limit -> limit - use.bytes()).orElse(bytes), 0, bytes);
@@ -68,6 +69,7 @@ public final class QuotaCheck {
     return StorageUse.ofVersions(bytes, files);
   }
 
+  /// Returns the quotas that apply to a bucket: its own, and that of the account that created it.
   private static Map<QuotaScope, Quota> quotas(QuotaRecords records, BucketName bucket) {
     QuotaScope scope = QuotaScope.of(bucket);
     Quota bucketQuota = records.quota(scope);

@@ -43,7 +43,7 @@ final class ReadAhead<T> {
 
   /// Waits uninterruptibly until the read has stopped using its buffer.
   void finish() {
-    UninterruptibleWaits.forEnd(
-        task); // await reports failures, unless the transfer has already failed.
+    // Ignore any failure here. `await` reports it, unless the transfer has already failed.
+    UninterruptibleWaits.forEnd(task);
   }
 }

@@ -6,8 +6,9 @@ import dev.millrace.model.ReadStats;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Collects one reader's statistics: the bytes read from each node, the hedged requests, and the
-/// failed requests that were retried elsewhere. Thread-safe.
+/// Collects one reader's statistics: the bytes read from each node, the hedged requests (those also
+/// sent to a second node because the first was slow), and the failed requests that were retried
+/// elsewhere. Thread-safe.
 final class ReadTally {
   @GuardedBy("this")
   private final Map<NodeId, Long> bytesByNode = new HashMap<>();

@@ -42,7 +42,9 @@ final class ReplicaSelector {
 
   /// The statistics for one node. Guarded by the [ReplicaSelector]'s lock.
   private static final class NodeStats {
+    /// A ring buffer of the latest response times.
     private final long[] timesNanos = new long[SAMPLES];
+
     private long responses;
     private int inFlight;
     private OptionalLong failedNanos = OptionalLong.empty();
@@ -58,6 +60,7 @@ final class ReplicaSelector {
   @GuardedBy("this")
   private int turn;
 
+  /// The hedge budget. Each response adds 1, and each hedge costs [#RESPONSES_PER_HEDGE].
   @GuardedBy("this")
   private int savedResponses = SAVED_HEDGES * RESPONSES_PER_HEDGE;
 
@@ -111,6 +114,8 @@ final class ReplicaSelector {
 
   /// Whether a slow request may be hedged now. The hedge is charged to the budget, unless the
   /// request is overdue or its node is unresponsive.
+  ///
+  /// @param silentNanos how long the request has gone without progress
   synchronized boolean tryAcquireHedge(NodeId slowNode, long silentNanos) {
     if (silentNanos >= OVERDUE_NANOS || reach.apply(slowNode) == Reachability.SILENT) {
       return true;

@@ -71,6 +71,8 @@ final class ReplicaWriter {
   /// @return the members that failed. The other members may have stored the chunk
   /// @throws MillraceException CANCELLED if the writer abandons the chunk
   List<MemberFailure> put(Volume volume, OutgoingChunk chunk, long timeoutNanos) {
+    // In a cluster, stream a chunk that is large or is still being filled. A `ChunkChain` does that
+    // for erasure-coded (striped) volumes too, although their shards aren't forwarded.
     int maxDirectBytes = volume.striped() ? 2 * MAX_DIRECT_BYTES : MAX_DIRECT_BYTES;
     return nodes.isCluster() && (chunk.plainBytes() > maxDirectBytes || !chunk.fill().isComplete())
         ? new ChunkChain(this, volume, chunk, timeoutNanos).run()
@@ -87,6 +89,7 @@ final class ReplicaWriter {
       return put(volume, Collections.nCopies(volume.members().size(), chunk), timeoutNanos);
     }
     int shardBytes = StripeCoder.shardBytes(new Stripe(policy, chunk.plainBytes()));
+    // The first shard stays in the chunk's own buffer, so it needs none.
     try (ShardBuffers buffers = new ShardBuffers(policy.members() - 1, shardBytes)) {
       return put(volume, StripeCoder.split(chunk, policy, buffers.arrays()), timeoutNanos);
     }

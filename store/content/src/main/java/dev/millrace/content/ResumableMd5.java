@@ -72,6 +72,8 @@ public final class ResumableMd5 implements AsyncMd5.Digest {
   /// The MD5 of the bytes so far. More bytes can follow.
   @Override
   public String hex() {
+    // The padding is the byte 0x80, then zeros, then the length in bits as 8 bytes. There are just
+    // enough zeros to end on a block boundary (55 = 64 - 1 - 8).
     byte[] padding = new byte[Math.floorMod(55 - restBytes(), BLOCK_BYTES) + 1 + Long.BYTES];
     littleEndian(padding).put((byte) 0x80).putLong(padding.length - Long.BYTES, countBytes << 3);
     ResumableMd5 padded = resume(state());
@@ -89,6 +91,7 @@ public final class ResumableMd5 implements AsyncMd5.Digest {
     return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 
+  /// Adds one 64-byte block to the sums. The four loops are the four rounds of section 3.4.
   private void compress(ByteBuffer in, int offset) {
     for (int i = 0; i < words.length; i++) {
       words[i] = in.getInt(offset + i * Integer.BYTES);

@@ -74,7 +74,9 @@ final class RewriteAwareReader implements ContentReader {
   ///
   /// @return false if its chunks are unchanged, or the version can't be found
   private boolean reopen(MillraceException failure) {
-    ReadScope.expire(); // The chunks may have been replaced since this request began.
+    // Make the query see the catalog's latest state, because the chunks may have been replaced
+    // since this request began.
+    ReadScope.expire();
     try {
       if (catalog.query(new CatalogQuery.GetVersion(ObjectRef.of(version)))
               instanceof StoredVersion now

@@ -14,7 +14,8 @@ import java.util.stream.IntStream;
 
 /// Streams one erasure-coding shard of a chunk that may still be arriving, producing the same bytes
 /// as [StripeCoder#split]. Data shards are slices of the chunk's buffer. Parity shards are computed
-/// one frame at a time, as the last data shard arrives.
+/// one frame at a time, as the last data shard arrives. A frame is the unit in which a chunk is
+/// encrypted, and each data shard is a run of consecutive frames.
 final class ShardFeed extends OutgoingChunk.Part {
   private final Stripe stripe;
   private final int index;
@@ -37,11 +38,15 @@ final class ShardFeed extends OutgoingChunk.Part {
 
   @Override
   public int plainBytes() {
+    // A shard is stored like a chunk, which can't be empty. The empty data shards of a small chunk
+    // are therefore sent as one byte's worth of zeros.
     return Math.max(1, stripe.shardBytes(index));
   }
 
   /// Returns how many of the chunk's frames must be ready before this frame of the shard can be
-  /// produced.
+  /// produced. A parity frame needs the same frame of every data shard, and the last data shard's
+  /// arrives last. For example, with four data shards of 16 frames, frame 0 of shard 1 needs 17
+  /// frames, and frame 0 of a parity shard needs 49.
   @Override
   int chunkFramesNeeded(int frame) {
     return Math.min(index, dataShards - 1) * stripe.shardFrames() + frame + 1;
@@ -60,6 +65,7 @@ final class ShardFeed extends OutgoingChunk.Part {
     if (scratch.length == 0) {
       scratch = new byte[dataShards + 1][EncryptedChunk.ENCRYPTED_FRAME_BYTES];
     }
+    // Compute the parity from this frame of every data shard, padding short frames with zeros.
     for (int shard = 0; shard < dataShards; shard++) {
       ByteBuffer data = dataFrame(shard, frame);
       Arrays.fill(scratch[shard], data.remaining(), length, (byte) 0);

@@ -19,8 +19,9 @@ public interface SharedReads {
   /// first byte, sending that byte counts as a download request.
   OpenObject open(ObjectRef ref, Function<ObjectInfo, ByteRange> rangeSelector);
 
-  /// Returns a plan for downloading an exact version, starting at byte `from`. Its access tokens
-  /// last for [dev.millrace.net.storage.Grants#VISITOR_LIFETIME].
+  /// Returns a plan for downloading an exact version directly from the storage nodes, starting at
+  /// byte `from`. Its access tokens last for [dev.millrace.net.storage.Grants#VISITOR_LIFETIME].
+  /// The default plan lists no chunks, which means that the gateway relays the bytes.
   default LinkPlan plan(ObjectInfo version, String name, long from) {
     return LinkPlan.relayed(name, version.sizeBytes(), version.etag());
   }

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /// Reads a range of a chunk's encrypted frames from an erasure-coded volume. Each frame is read
 /// from the node (member) that holds its data shard. If that fails, the frame is reconstructed from
-/// the corresponding frames of other shards, as many as the policy has data shards. Not
+/// the corresponding frames of other shards, as many as the policy has data shards. A frame is the
+/// unit in which a chunk is encrypted, and each data shard is a run of consecutive frames. Not
 /// thread-safe.
 final class StripeRead {
   private static final Logger LOG = LoggerFactory.getLogger(StripeRead.class);
@@ -142,6 +143,9 @@ final class StripeRead {
     return true;
   }
 
+  /// Fetches one span into the start of the request's buffer. It is normally read from its own
+  /// shard, with decoding as the fallback. The order is reversed if that shard's node is
+  /// unreliable, and an excluded shard or one that has no member can only be decoded.
   private boolean fetch(Span span, int excludedShard) {
     int shard = span.shard();
     if (shard == excludedShard || shard >= span.volume().members().size()) {
@@ -152,6 +156,11 @@ final class StripeRead {
         : read(span, shard, request.encrypted()) || decode(span, excludedShard);
   }
 
+  /// Reconstructs a span from other shards, or returns false if too few of them can be read.
+  ///
+  /// Decoding needs as many inputs as there are data shards. Each input has a *slot*: `inputs`
+  /// holds its bytes, and `sources` the index of its shard. Each round reads one untried shard into
+  /// every unfilled slot, in parallel, until all slots are filled.
   private boolean decode(Span span, int excludedShard) {
     StoragePolicy.Erasure policy = span.stripe().policy();
     Deque<Integer> untried = sources(span);

@@ -112,6 +112,7 @@ final class VersionCopies {
       return Optional.empty();
     }
     var id = new VersionId(ids.timeOrdered());
+    // `id` becomes the copy's version id. The second new id is for the old key's delete marker.
     var move =
         new KeyMove.Current(
             source.key(), key, source.id(), id, new VersionId(ids.timeOrdered()), shortfall);
@@ -156,6 +157,8 @@ final class VersionCopies {
     return new BufferedInputStream(blocks, Math.clamp(part.length(), 1, BLOCK_BYTES));
   }
 
+  /// Whether the bucket would acknowledge a put with this few copies. It never does if it requires
+  /// all copies for every write (`fullWrites`).
   private static boolean toleratesShortfall(Bucket bucket, Shortfall shortfall) {
     return !bucket.fullWrites()
         && shortfall.copies() >= bucket.policy().minimum(shortfall.target());

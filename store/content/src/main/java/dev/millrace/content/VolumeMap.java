@@ -52,6 +52,7 @@ final class VolumeMap implements VolumeRows {
     if (cached == null) {
       return refresh(id);
     }
+    // A standalone node is the only member of its volumes, so it needs no background refresh.
     if (!nodes.allMembersAreSelf(cached.volume())
         && clock.nanoTime() - cached.readNanos() > REFRESH_AFTER_NANOS) {
       remember(cached.volume()); // Reset its age, so that only one reader refreshes.
@@ -73,7 +74,9 @@ final class VolumeMap implements VolumeRows {
   /// @throws MillraceException CORRUPT_CATALOG if the volume doesn't exist
   @Override
   public Volume refresh(VolumeId id) {
-    ReadScope.expire(); // The volume may have moved since this request began.
+    // Make the query see the catalog's latest state, because the volume may have moved since this
+    // request began.
+    ReadScope.expire();
     Optional<Volume> before = rows.get(id).map(Row::volume);
     Volume row =
         catalog

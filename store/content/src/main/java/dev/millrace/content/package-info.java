@@ -1,5 +1,6 @@
 /// Stores file content in volumes: splits it into chunks, encrypts them, sends them to all members,
-/// and reads them back with verification.
+/// and reads them back with verification. A *volume* is a group of chunks that are stored on the
+/// same nodes, its *members*. Each chunk is encrypted in *frames* of 128 KiB.
 ///
 /// Start with `ContentStore` and its implementation, `EncryptedContentStore`. `LocalFiles` and
 /// `LocalObjects` combine it with the catalog to implement the file and S3 operations.

@@ -34,6 +34,7 @@ public final class BlockCache {
   /// The number of sequentially read blocks after which prefetching starts.
   private static final int PREFETCH_AFTER_BLOCKS = 2;
 
+  /// The same threshold for a file opened with [#openForRanges].
   private static final int RANGES_PREFETCH_AFTER_BLOCKS = 16;
 
   /// The kernel sends several reads at once, so sequential reads can arrive out of order by up to
@@ -67,6 +68,7 @@ public final class BlockCache {
     }
   }
 
+  /// The cache's size, in blocks.
   private final int capacity;
 
   /// The least recently used block is first.
@@ -98,6 +100,8 @@ public final class BlockCache {
     return new Reader(sizeBytes, source, RANGES_PREFETCH_AFTER_BLOCKS);
   }
 
+  /// Adds a block whose bytes are still to be fetched. If the cache is full, it first evicts the
+  /// least recently used blocks, except for those that are pending themselves.
   @GuardedBy("this")
   private Block addPendingBlock(Reader reader, long index) {
     for (Iterator<Block> old = blocks.values().iterator();
@@ -186,6 +190,8 @@ public final class BlockCache {
 
     @Override
     public void read(ByteBuffer target, long offset) {
+      // The file offset that corresponds to position 0 of `target`. If a block is dropped before it
+      // is copied, `target` doesn't advance, and the loop fetches that block again.
       long start = offset - target.position();
       int reorderToleranceBlocks =
           MAX_REORDERED_REQUESTS * Math.ceilDiv(target.remaining(), BLOCK_BYTES);
@@ -247,6 +253,8 @@ public final class BlockCache {
       if (!streaming) {
         return List.of();
       }
+      // Half of the cache is for prefetching, divided among the sequential readers. Each request
+      // fetches half of this reader's share, but no more than the run has read so far.
       long share = Math.clamp(capacity / (2L * sequentialReaders), 2, MAX_PREFETCH_BLOCKS);
       long halfWindowBlocks = Math.min(highest - first, share / 2);
       long from = Math.max(aheadEnd, highest + 1);

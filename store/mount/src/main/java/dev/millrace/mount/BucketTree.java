@@ -152,6 +152,8 @@ public final class BucketTree implements FileTree, AutoCloseable {
     }
   }
 
+  /// Returns a folder's names and the time of its newest file, or empty if it is too large to
+  /// watch.
   private Optional<FolderTimes.Contents> contents(String path) {
     LongAccumulator newest = new LongAccumulator(Math::max, 0);
     BiConsumer<String, Found> stored =
@@ -164,12 +166,14 @@ public final class BucketTree implements FileTree, AutoCloseable {
         .map(names -> new FolderTimes.Contents(names.keySet(), newest.get()));
   }
 
+  /// Looks up a path, and asks the store only if the answer isn't known locally or cached.
   private Found lookUp(String path) {
     return path.isEmpty() || local.isFolder(path)
         ? new Found.Folder()
         : lookupCache.get(path).orElseGet(() -> find(path));
   }
 
+  /// Always asks the store, and caches the result unless this mount changed anything meanwhile.
   private Found find(String path) {
     long stamp = lookupCache.stamp();
     Found found = store.find(path);
@@ -420,6 +424,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
   ///
   /// @return the folder's marker object, whose key is the folder's name followed by `/`
   private Optional<Found.File> requireEmpty(String path) {
+    // Two keys are enough to tell, because at most one of them is the marker.
     List<Found.File> inside = store.filesUnder(path, 2);
     if (local.hasNamesUnder(path)
         || inside.stream().anyMatch(file -> !store.path(file).equals(path + "/"))) {

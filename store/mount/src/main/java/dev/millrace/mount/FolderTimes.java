@@ -57,6 +57,7 @@ final class FolderTimes {
   @GuardedBy("this")
   private boolean derived;
 
+  /// The last time that [#nextUniqueTime] returned.
   @GuardedBy("this")
   private Instant latest;
 
@@ -125,6 +126,7 @@ final class FolderTimes {
     if (derived && contents.isPresent()) {
       time = derive(contents.get(), nameHashSum.orElseThrow());
     } else {
+      // Advance the time only if the names were known before, and have changed.
       time =
           before.nameHashSum().isEmpty() || before.nameHashSum().equals(nameHashSum)
               ? before.time()

@@ -49,7 +49,9 @@ final class FuseAdapter implements FuseOperations {
   /// A `renameat2` flag that the kernel has already enforced.
   private static final int RENAME_NOREPLACE = 1;
 
+  /// The user or group id with which `chown` means "leave it as it is".
   private static final int UNCHANGED = -1;
+
   private static final int STATFS_BLOCK_BYTES = 4096;
 
   private final FileTree tree;
@@ -86,6 +88,7 @@ final class FuseAdapter implements FuseOperations {
 
   @Override
   public Set<Operation> supportedOperations() {
+    // Every operation except those listed here.
     Set<Operation> operations =
         EnumSet.complementOf(
             EnumSet.of(

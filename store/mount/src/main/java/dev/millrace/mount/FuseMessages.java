@@ -65,11 +65,13 @@ final class FuseMessages {
   ///
   /// @param nodeId the inode number. 0 tells the kernel to remember that the name does not exist
   static void entryOut(ByteBuffer out, long nodeId, Entry entry, Owner owner) {
+    // nodeid, generation, entry_valid, attr_valid, and the two validities' nanoseconds.
     out.putLong(nodeId).putLong(0).putLong(CACHE_SECONDS).putLong(CACHE_SECONDS).putLong(0);
     attr(out, nodeId, entry, owner);
   }
 
   static void attrOut(ByteBuffer out, long nodeId, Entry entry, Owner owner) {
+    // attr_valid, and then its nanoseconds and padding.
     out.putLong(CACHE_SECONDS).putLong(0);
     attr(out, nodeId, entry, owner);
   }
@@ -78,11 +80,13 @@ final class FuseMessages {
     Instant time = entry.modified();
     out.putLong(nodeId).putLong(entry.sizeBytes());
     out.putLong(Math.ceilDiv(entry.sizeBytes(), SECTOR_BYTES));
+    // atime, mtime and ctime are all the modification time: their seconds, then their nanoseconds.
     out.putLong(time.getEpochSecond())
         .putLong(time.getEpochSecond())
         .putLong(time.getEpochSecond());
     out.putInt(time.getNano()).putInt(time.getNano()).putInt(time.getNano());
     out.putInt(type(entry.kind()) | entry.mode()).putInt(entry.links());
+    // uid, gid, rdev, blksize and flags.
     out.putInt(owner.user()).putInt(owner.group()).putInt(0).putInt(PREFERRED_IO_BYTES).putInt(0);
   }
 
@@ -104,6 +108,7 @@ final class FuseMessages {
 
   static void statfsOut(ByteBuffer out, long freeBytes) {
     long blocks = freeBytes / STATFS_BLOCK_BYTES;
+    // The total, free and available blocks, and then the total and free inodes.
     out.putLong(blocks).putLong(blocks).putLong(blocks).putLong(0).putLong(0);
     out.putInt(STATFS_BLOCK_BYTES).putInt(FuseAdapter.NAME_BYTES).putInt(STATFS_BLOCK_BYTES);
     out.put(new byte[STATFS_PADDING_BYTES]);

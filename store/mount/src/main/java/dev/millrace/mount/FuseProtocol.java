@@ -32,6 +32,7 @@ final class FuseProtocol {
   /// The size of a buffer that holds any request or response.
   static final int BUFFER_BYTES = MAX_WRITE_BYTES + PAGE_BYTES;
 
+  // The request opcodes, from `enum fuse_opcode`.
   private static final int LOOKUP = 1;
   private static final int FORGET = 2;
   private static final int GETATTR = 3;
@@ -231,6 +232,7 @@ final class FuseProtocol {
       return (int) otherNodeId;
     }
 
+    /// Returns the open file whose handle is the request's first field.
     private Handle file() {
       Handle file = files.get(longAt(0));
       if (file == null) {
@@ -245,6 +247,7 @@ final class FuseProtocol {
       int features = intAt(12) & WANTED_FEATURES;
       directWrites = minor >= COHERENT_DIRECT_WRITES;
       out.putInt(MAJOR_VERSION).putInt(MINOR_VERSION).putInt(readAheadBytes).putInt(features);
+      // max_background, congestion_threshold, max_write, and a time granularity of 1 nanosecond.
       out.putShort(MAX_BACKGROUND).putShort(MAX_BACKGROUND).putInt(MAX_WRITE_BYTES).putInt(1);
       // The kernel counts in its own pages, which may be larger than 4 KiB.
       out.putShort((short) (MAX_WRITE_BYTES / FuseDevice.pageBytes()));
@@ -253,6 +256,7 @@ final class FuseProtocol {
 
     private void lookUp(String name) {
       if (!inMountRoot()) {
+        // For a missing name, node id 0 lets the kernel cache the miss. MOUNT_ROOT is only filler.
         tree()
             .lookUp(inode, name)
             .ifPresentOrElse(
@@ -289,7 +293,8 @@ final class FuseProtocol {
       FuseMessages.attrOut(out, nodeId, inMountRoot() ? MOUNT_ROOT : tree().stat(inode), owner);
     }
 
-    /// Handles SETATTR. The numeric offsets are those of `struct fuse_setattr_in`.
+    /// Handles SETATTR. The numeric offsets are those of `struct fuse_setattr_in`: size at 16,
+    /// mtime at 40 with its nanoseconds at 60, mode at 68, uid at 76 and gid at 80.
     private void setAttributes() {
       InodeTree tree = tree();
       int validFields = intAt(0);
@@ -298,6 +303,7 @@ final class FuseProtocol {
         throw Errno.EPERM.errnoException();
       }
       if ((validFields & FATTR_SIZE) != 0) {
+        // With a file handle (`ftruncate`), the permission was checked when the file was opened.
         if ((validFields & FATTR_FH) == 0) {
           tree.requireAccess(inode, InodeTree.WRITE);
         }
@@ -360,6 +366,7 @@ final class FuseProtocol {
 
     private void open(int flags) {
       boolean truncate = (flags & O_TRUNC) != 0;
+      // Opening a program in order to execute it (FMODE_EXEC) needs no read permission.
       boolean reads = (flags & O_ACCMODE) != O_WRONLY && (flags & FMODE_EXEC) == 0;
       boolean writes = (flags & O_ACCMODE) != O_RDONLY || truncate;
       tree().requireAccess(inode, (reads ? InodeTree.READ : 0) | (writes ? InodeTree.WRITE : 0));
@@ -377,6 +384,7 @@ final class FuseProtocol {
       out.putLong(number).putInt(caching | (direct ? FOPEN_DIRECT_IO : 0)).putInt(0);
     }
 
+    /// Handles READ. As in WRITE and READDIR, the file offset is at 8 and the size at 16.
     private void read() {
       ByteBuffer target = out.slice(OUT_HEADER_BYTES, intAt(16));
       file().read(target, longAt(8));

@@ -108,6 +108,7 @@ public final class InodeMount implements AutoCloseable {
           addThread();
         }
         int responseLength = protocol.handle(buffer.clear().limit(length));
+        // Count this thread as idle again. If enough threads are idle already, it exits instead.
         boolean tooManyIdleThreads =
             idleThreads.getAndUpdate(InodeMount::oneMoreIdle) == MAX_IDLE_THREADS;
         if (responseLength > 0) {

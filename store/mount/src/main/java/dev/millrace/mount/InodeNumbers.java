@@ -46,6 +46,7 @@ final class InodeNumbers {
     }
   }
 
+  /// Records a hard link. If `from` is itself a link, `to` gets the same original source.
   void linked(String from, String to) {
     linkSources.put(
         numberIgnoringLinks(to), linkSources.get(numberIgnoringLinks(from)).orElse(from));

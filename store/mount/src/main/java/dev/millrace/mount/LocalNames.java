@@ -133,7 +133,8 @@ final class LocalNames {
     }
   }
 
-  // '0' is the character after '/'.
+  /// Returns a view of the open files whose paths start with `folder/`. The range ends at
+  /// `folder0`, because `0` is the character after `/`.
   @GuardedBy("this")
   private SortedMap<String, OpenFile> under(String folder) {
     return folder.isEmpty() ? files : files.subMap(folder + "/", folder + "0");

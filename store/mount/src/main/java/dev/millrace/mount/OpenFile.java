@@ -146,6 +146,8 @@ final class OpenFile {
     }
   }
 
+  /// Whether the result of a lookup matches the base: a file with the same ETag, or no file if
+  /// there is no base.
   private boolean isBasedOn(Found found) {
     return found instanceof Found.File file
         ? base.filter(known -> known.etag().equals(file.etag())).isPresent()
@@ -157,6 +159,8 @@ final class OpenFile {
   void addReader() {
     String currentPath = path;
     Optional<Found.File> before = base;
+    // This runs without the lock, so check the state and the base again after the lookup. If either
+    // has changed, the newer version may be one that this file has just stored.
     if (currentPath != null
         && state == State.STORED
         && parts.store().find(currentPath) instanceof Found.File newest
@@ -182,6 +186,7 @@ final class OpenFile {
             "%s: someone has stored a newer version since it was read here, and that version was kept: close any programs that have it open, then try again"
                 .formatted(parts.store().displayName(currentPath)));
       }
+      // Programs still read this version from the store, so ask the node to keep it readable.
       if (content instanceof StoredBytes && stored.sizeBytes() > 0) {
         parts.store().retain(stored);
       }
@@ -271,6 +276,7 @@ final class OpenFile {
         || !isBasedOn(parts.store().find(currentPath))) {
       return false;
     }
+    // Only update the modification time.
     changed(0, state);
     switchTo(parts.store().copy(source, currentPath, currentAttributes.attributes()));
     parts.lookupCache().forget(currentPath);
@@ -438,8 +444,11 @@ final class OpenFile {
     if (state == State.STORED || currentPath == null || content == null) {
       return;
     }
+    // Assume failure. Each path that succeeds sets the state to STORED.
     state = State.FAILED;
     try {
+      // A complete `copy_file_range` copy is stored by reference, unless someone else has changed
+      // the file. Everything else is stored with a put.
       Found.File source = copySource;
       if (source != null
           && source.sizeBytes() == currentAttributes.sizeBytes()

@@ -89,6 +89,7 @@ final class OperationTable {
     set(MKNOD, lookup.bind(this, "mknod", MKNOD.signature().toMethodType()));
     set(LINK, lookup.bind(this, "link", LINK.signature().toMethodType()));
     set(FALLOCATE, lookup.bind(this, "fallocate", FALLOCATE.signature().toMethodType()));
+    // `copyRange` doesn't take the first argument of `copy_file_range`, the source's path.
     MethodType copyType = COPY_FILE_RANGE.signature().toMethodType().dropParameterTypes(0, 1);
     set(
         COPY_FILE_RANGE,
@@ -97,6 +98,7 @@ final class OperationTable {
     MethodHandle orNoPath =
         lookup.bind(
             this, "orNoPath", MethodType.methodType(MemorySegment.class, MemorySegment.class));
+    // Wrap each of jFUSE's callbacks that may get a null path, so that it gets NO_PATH instead.
     for (Slot slot : WITH_OPTIONAL_PATH) {
       MethodHandle original =
           Linker.nativeLinker()

@@ -104,6 +104,8 @@ final class StoredFolder {
       throw ENAMETOOLONG.errnoException();
     }
     ListPage page = page(path, request(key, "/").limitedTo(LOOKUP_ENTRIES));
+    // Keys such as `a.txt` sort between `a` and `a/`. If they filled the page, the folder may come
+    // later, so look inside it directly.
     if (page.commonPrefixes().contains(key + "/")
         || (page.next().isPresent() && !filesUnder(path, 1).isEmpty())) {
       return new Found.Folder();
@@ -300,7 +302,9 @@ final class StoredFolder {
       @Override
       public int read(byte[] target, int offset, int length) throws IOException {
         int count = body.read(target, offset, length);
-        progress.restart(); // after the read: an abandoned put's file may change
+        // This throws if the put has been abandoned, after which its file may change. Checking
+        // after the read ensures that no changed bytes are sent.
+        progress.restart();
         return count;
       }
     };

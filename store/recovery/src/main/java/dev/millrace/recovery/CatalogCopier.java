@@ -104,15 +104,20 @@ public final class CatalogCopier {
   private final Path scratch;
 
   private final AtomicBoolean expedited = new AtomicBoolean();
+
+  /// The value of `changeCount` at the start of the last step that made a copy, or -1 before that.
   private long changesCopied = -1;
 
   /// The index of the last log entry that has been copied, or -1 while that isn't known.
   private long copiedIndex = -1;
 
   private boolean checkpointDue;
+
+  // The number and total size of the log copies since the last checkpoint, and its own size.
   private long logCopies;
   private long logBytes;
   private long checkpointBytes;
+
   private long lastStepNanos;
   private long logBytesAtLastStep;
   private long lastLossCheckNanos;
@@ -182,6 +187,8 @@ public final class CatalogCopier {
       findLastCopy();
       checkpointDue |= needsCheckpointAfterErasure();
     }
+    // The usual case is the last condition, which copies the log. It calls for a checkpoint only if
+    // some of the entries have already been purged.
     if (checkpointDue
         || logCopies >= LOG_COPIES_PER_CHECKPOINT
         || logBytes > Math.max(LOG_BYTES_PER_CHECKPOINT, checkpointBytes)
@@ -195,6 +202,7 @@ public final class CatalogCopier {
   /// after it. If a copy has been lost, a checkpoint becomes due, because a restore couldn't
   /// otherwise reach the present.
   private void findLastCopy() {
+    // The key prefix that all copies of the current lineage share.
     String life = new CopyName.Log(backup.lineage(), 0, 0).lifePrefix();
     Optional<Copy> last =
         copies(ListRequest.all(BucketName.CATALOG, life + "/checkpoint/"))
@@ -214,6 +222,7 @@ public final class CatalogCopier {
     checkpointBytes = last.get().sizeBytes();
     logBytes = 0;
     logCopies = 0;
+    // Go through the log copies that follow the checkpoint. `end` is the last index copied so far.
     var after =
         new ListRequest.Cursor(
             new CopyName.Log(backup.lineage(), end + 1, 0).key().value(), Optional.empty());
@@ -283,6 +292,7 @@ public final class CatalogCopier {
       logCopies++;
       logBytes += bytes.length;
       copiedIndex = name.lastIndex();
+      // A copy that isn't full has reached `last` or the end of the log.
       if (entries.stream().mapToLong(entry -> entry.body().length()).sum() < COPY_BYTES) {
         return true;
       }
@@ -295,6 +305,7 @@ public final class CatalogCopier {
     FolderTree.remove(scratch);
     try {
       CatalogBackup.Checkpoint checkpoint = backup.exportCheckpoint(scratch);
+      // First copy the log up to the checkpoint, so that the chain of log copies has no gap.
       if (copiedIndex >= 0 && !copyLog(checkpoint.index())) {
         LOG.info("event=catalog-log-gone after={} to={}", copiedIndex, checkpoint.index());
       }

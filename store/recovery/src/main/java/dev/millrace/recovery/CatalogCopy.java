@@ -30,6 +30,7 @@ record CatalogCopy(CopyName name, Salvaged content) {
           .thenComparingLong(copy -> copy.name().firstIndex())
           .thenComparing(copy -> copy.content().version());
 
+  /// Writes copies to the temporary files of a sort, and reads them back.
   static final ExternalSort.Codec<CatalogCopy> CODEC =
       new ExternalSort.Codec<>() {
         @Override

@@ -67,16 +67,20 @@ public final class CatalogFromChunks {
     }
     Path target = location.freshFolder(".new");
     Progress found = new Progress();
+    // The new catalog's generation number, which must be higher than that of every earlier catalog.
     long life;
     try (VersionSalvage salvage = parts.scan().salvage(ChunkScan.Scope.ALL, _ -> true);
         CatalogRebuild rebuild = new CatalogRebuild(parts.config(target))) {
+      // The catalog numbers volumes consecutively, so create as many as the highest id on disk.
       for (long volume = lastVolume(); volume > 0; volume--) {
         rebuild.add(new CatalogCommand.CreateVolume(policy(), List.of(parts.node())));
       }
+      // Add the complete versions. Count the incomplete ones, except for backups of the catalog.
       salvage.assemble(
           salvaged -> add(salvaged, rebuild, found),
           first -> found.incomplete += first.bucket().equals(BucketName.CATALOG) ? 0 : 1);
       life = location.nextLife(found.lineages.stream());
+      // `finish` returns one error for each command that the catalog refused.
       found.versions -= rebuild.finish(life).size();
     }
     try {

@@ -135,12 +135,15 @@ public final class CatalogRecovery {
       Optional<Instant> upTo,
       Optional<IntactCatalog> intactCatalog) {
     CopyHistory history = found;
+    // Each pass plans and attempts a restore. It is repeated whenever a copy proves to be damaged.
     while (true) {
       try {
         Optional<PointInTimeSearch> moment = Optional.empty();
         if (upTo.isPresent()) {
           moment = Optional.of(search(history, upTo.get()));
         }
+        // The log position to restore up to. It is empty if no moment was requested, which means
+        // the newest state, or if the moment predates all copies, in which case there is no plan.
         Optional<Place> requestedPosition = moment.flatMap(PointInTimeSearch::bestPosition);
         Optional<Plan> plan =
             moment.isPresent() && requestedPosition.isEmpty()
@@ -231,6 +234,9 @@ public final class CatalogRecovery {
     }
   }
 
+  /// Finds the copies in `scope`, and passes them to `action` in log order, without those known to
+  /// be damaged. Copies from releases that recorded no lineage (*unmarked* copies) are first
+  /// assigned one.
   private <R> R withHistory(ChunkScan.Scope scope, Function<CopyHistory, R> action) {
     try (var copies = new ExternalSort<>(CatalogCopy.ORDER, CatalogCopy.CODEC, parts.scratch())) {
       List<CatalogCopy> unmarked = new ArrayList<>();
@@ -279,9 +285,12 @@ public final class CatalogRecovery {
     }
   }
 
+  /// Searches for the log position that corresponds to a moment, by feeding the search the time of
+  /// every checkpoint and log entry, in log order.
   private PointInTimeSearch search(CopyHistory history, Instant moment) {
     PointInTimeSearch search =
         new PointInTimeSearch(moment.toEpochMilli(), parts.clock().currentMillis());
+    // Log copies may overlap, so skip the entries up to `last`. It starts before any real position.
     Place last = new Place(new Lineage(CopyName.UNMARKED, new Id128(0, 0)), -1);
     for (Iterator<CatalogCopy> copies = history.copies().iterator(); copies.hasNext(); ) {
       CatalogCopy copy = copies.next();
@@ -303,6 +312,8 @@ public final class CatalogRecovery {
     return search;
   }
 
+  /// Carries out a plan: unpacks its checkpoint, applies the log entries that follow, repeats the
+  /// later erasures, revocations and chunk replacements, and installs the result.
   private Restored restore(CopyHistory history, Plan plan, long disagreeing) {
     Path unpacked = location.freshFolder(".checkpoint");
     Path target = location.freshFolder(".new");
@@ -319,6 +330,7 @@ public final class CatalogRecovery {
             history, new Place(plan.base().name().lineage(), restored.lastIndex()), catalog);
       }
       location.install(target, life);
+      // If no entry was applied, report the time at which the checkpoint was taken.
       long lastMillis =
           restored.entries() > 0 || !(plan.base().name() instanceof CopyName.Checkpoint base)
               ? restored.lastMillis()

@@ -35,7 +35,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// The list of everything that has been erased. Immutable. See decision 91.
+/// The list of everything that has been erased. Every restore applies it, so that erased files
+/// don't come back from a backup. Immutable. See decision 91.
 ///
 /// Each entry, called a *mark*, is a hash ([ErasureHashes]) with the time of its erasure. The hash
 /// can identify a version, a version's stored data, a job or a name. A name's mark covers the
@@ -86,7 +87,7 @@ public final class ErasedList {
         .isPresent();
   }
 
-  /// Adds this list's marks to a catalog.
+  /// Adds this list's marks to a catalog, in batches. Each batch also sets the [#UNCOPIED] flag.
   public void addTo(Catalog catalog) {
     marks.entrySet().stream()
         .map(mark ->
@@ -165,6 +166,7 @@ public final class ErasedList {
   /// Returns the erasures that also removed mixed results, which were derived from other files as
   /// well.
   public ErasedList onlyThoseRemovingMixedResults() {
+    // An erasure is identified by its time, and such an erasure adds a mark for that time.
     return withTimes(time -> marks.containsKey(ErasureHashes.withMixed(time)));
   }
 
@@ -180,6 +182,8 @@ public final class ErasedList {
     if (isEmpty() || version.bucket().equals(BucketName.CATALOG) || exempts(version, keys)) {
       return false;
     }
+    // A name's mark doesn't apply to a version that was moved away from that name, or moved there
+    // after the erasure.
     return (coversName(KeyScope.of(version.bucket(), version.key()), version.storedMillis())
             && !marks.containsKey(ErasureHashes.moved(version.id())))
         || coversData(version, keys);
@@ -188,8 +192,12 @@ public final class ErasedList {
   /// Returns whether a version that [#covers] accepts is marked by more than its name: by its id,
   /// its data or the job that produced it.
   public boolean coversData(StoredVersion version, MasterKeys keys) {
+    // The parts of a multipart upload are in the uploads bucket, or under `KEY.parts/` in a catalog
+    // that was rebuilt from the chunks.
     boolean isPart =
         version.bucket().equals(BucketName.UPLOADS) || version.key().value().contains(".parts/");
+    // In order, look for a mark for: this version, the job that produced it, the local file of
+    // which it is an uploaded job input, its stored data, and the upload of which it is a part.
     return marks.containsKey(ErasureHashes.version(version.id()))
         || version
             .stored()

@@ -31,6 +31,8 @@ public final class ErasureHashes {
     return family(JobVersions.resultVersionId(id));
   }
 
+  /// The mark for a job, given the id of any version that it wrote. Those ids are all derived from
+  /// the job's id, and form its *family*.
   static Id128 family(VersionId id) {
     return hash("job " + JobVersions.family(id));
   }
@@ -51,11 +53,12 @@ public final class ErasureHashes {
   /// marks.
   public static Id128 storage(StoredVersion version, MasterKeys keys) {
     Stored stored = version.stored();
+    // Use the data key and ETag if no job produced the version, or if its ETag isn't a plain MD5.
     if (stored.producer().isEmpty() || ContentTag.of(version).opaque()) {
       return hash(
           "key " + Text.hex(keys.unwrap(stored.key()).reveal().toArray()) + " " + stored.etag());
     }
-    // The data key and ETag can't identify a job's output: all files of a job share one data key,
+    // The data key and MD5 can't identify a job's output: all files of a job share one data key,
     // and two of them can have equal content by chance.
     return stored
         .content()

@@ -38,6 +38,7 @@ final class ChunkAudit {
   void require(String what, Manifest manifest, Predicate<RecoveryHeader> isAllowed) {
     List<ChunkInfo> stored = stat(what, manifest.chunks());
     Set<VersionId> begun = new HashSet<>();
+    // The previous chunk's header if its version has more chunks to come, and otherwise null.
     RecoveryHeader unfinished = null;
     for (int i = 0; i < stored.size(); i++) {
       ChunkInfo chunk = stored.get(i);
@@ -51,6 +52,8 @@ final class ChunkAudit {
             what,
             "chunk " + chunk.id() + " has " + chunk.plainBytes() + " bytes, not " + claimedBytes);
       }
+      // The chunk must either start a version that hasn't appeared yet, or be the next chunk of the
+      // unfinished version. `extent()` is the chunk's index.
       boolean inPlace =
           unfinished == null
               ? header.extent() == 0 && begun.add(header.version())

@@ -136,6 +136,8 @@ public final class JobKeyServer implements Registration {
             procedures.serve(KeyCalls.DISCARD, this::discard));
   }
 
+  /// Returns a task's keys, encrypted so that only the worker `request.host()` can read them. They
+  /// include the data key of each input, and the job's `sessionKey`, which encrypts its output.
   private Bytes encrypt(KeyCalls.TaskKeysRequest request) {
     NodeId host = request.host();
     SessionCipher session =
@@ -191,6 +193,7 @@ public final class JobKeyServer implements Registration {
         wrappedKeys.stream().collect(Collectors.toMap(name -> name, keys::unwrap)));
   }
 
+  /// Fails unless the chunks that a task reports as its output were written for that task.
   private Done verify(KeyCalls.OutputClaim claim) {
     TaskId task = claim.task();
     audit.require(
@@ -214,6 +217,8 @@ public final class JobKeyServer implements Registration {
   private Job jobOf(NodeId caller, WorkPermit permit, Function<JobId, Job> find) {
     requireIssued(caller, permit);
     Job job = find.apply(permit.job());
+    // Reject a permit from a master key older than the job's. Otherwise, a stolen old key could be
+    // used to forge permits for jobs that started after a key rotation.
     if (!permit.isAsNewAs(job.sessionKey())) {
       throw ChunkAudit.refusal("job " + job.id(), "the permit is older than the job");
     }
@@ -236,6 +241,8 @@ public final class JobKeyServer implements Registration {
         catalog, job.spec().inputs().get((int) input), JobSources::input);
   }
 
+  /// Looks up a file that a job may read besides its inputs: one that was sent with its program,
+  /// one that is mounted in a workflow step's sandbox, or one named by `--with`. Refuses any other.
   private StoredVersion shipped(Job job, ObjectRef file) {
     if (job.spec().program() instanceof Program.Executable program
         && program.shipped().stream().anyMatch(shipped -> shipped.content().equals(file))) {
@@ -257,12 +264,15 @@ public final class JobKeyServer implements Registration {
     return new KeyCalls.Source(version, keys.unwrap(version.stored().key()));
   }
 
+  /// Gives a worker a new data key and a second permit, with which it can write one log file.
   private TaskKeys beginLog(NodeId caller, KeyCalls.Permitted<Done> permitted) {
     jobOf(caller, permitted.permit(), jobs::requireForLog);
     return grant(
         caller, BucketName.LOGS, new VersionId(ids.timeOrdered()), Set.of(keys.newDataKey()));
   }
 
+  /// Commits a log that a worker has written. Both permits are checked: `permitted.permit()` for
+  /// the job, and `log.permit()` from [#beginLog] for the log file.
   private Done commitLog(NodeId caller, KeyCalls.Permitted<KeyCalls.WrittenLog> permitted) {
     KeyCalls.WrittenLog log = permitted.request();
     LogName name =
