@@ -32,6 +32,7 @@ public final class BackgroundProcesses {
   /// An escaped character, or a string in single or double quotes.
   private static final Pattern QUOTED =
       Pattern.compile("\\\\.|'[^']*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"");
+
   private static final Pattern SEPARATOR = Pattern.compile("&&|[|;\\n]");
 
   private BackgroundProcesses() {}

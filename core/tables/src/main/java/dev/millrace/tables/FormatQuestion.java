@@ -29,8 +29,8 @@ public record FormatQuestion(String id, String question, List<Choice> choices) {
 
   /// Formats the question about one of several files, and how to answer it. For the time zone and
   /// the order of day and month, it suggests one answer for all files. Any other answer could
-  /// change how the other files are read, so the suggested option names this file, as in
-  /// `--answer a.csv:dialect.decimal=comma`.
+  /// change how the other files are read, so the suggested option names this file, as in `--answer
+  /// a.csv:dialect.decimal=comma`.
   public String messageAmongOthers(String file) {
     boolean safeForAllFiles =
         id.equals("clock.zone")

@@ -148,8 +148,8 @@ public record TableStart(
   }
 
   /// Counts the rows of YAML front matter, which is a block of settings between two lines of `---`.
-  /// More than half of the block's lines must look like settings (`name: value`, `name=value` or
-  /// `- item`), so that a header between two such lines isn't mistaken for front matter.
+  /// More than half of the block's lines must look like settings (`name: value`, `name=value` or `-
+  /// item`), so that a header between two such lines isn't mistaken for front matter.
   private static int frontMatterRows(List<Rows.Line> rows) {
     if (rows.isEmpty() || !rows.getFirst().text().strip().matches("-{3,}")) {
       return 0;

@@ -310,9 +310,9 @@ final class BasicRegex {
       }
     }
 
-    /// Records that the last atom is optional or repeated, which ends the current literal. The
-    /// atom stays in the literal only after `+`: `abc*` gives `ab`, and `abc\+` gives `abc`. A
-    /// further operator can still make the atom optional, so `abc\+*` gives `ab`.
+    /// Records that the last atom is optional or repeated, which ends the current literal. The atom
+    /// stays in the literal only after `+`: `abc*` gives `ab`, and `abc\+` gives `abc`. A further
+    /// operator can still make the atom optional, so `abc\+*` gives `ab`.
     void repeated(String operator) {
       if (operator.equals("+")) {
         endsWithRepetition = true;

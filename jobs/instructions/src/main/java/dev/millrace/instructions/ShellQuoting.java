@@ -3,9 +3,9 @@ package dev.millrace.instructions;
 import java.io.ByteArrayOutputStream;
 
 /// Quotes a file name as GNU tools do in messages with LC_ALL=C (coreutils manual, section
-/// "Formatting the file names", style `shell-escape`). The name is in single quotes, and
-/// each run of unprintable bytes interrupts them with an escape section such as `$'\n'`. For
-/// example, `a`, a line feed and `b` become `'a'$'\n''b'`.
+/// "Formatting the file names", style `shell-escape`). The name is in single quotes, and each run
+/// of unprintable bytes interrupts them with an escape section such as `$'\n'`. For example, `a`, a
+/// line feed and `b` become `'a'$'\n''b'`.
 final class ShellQuoting {
   private static final String LETTERS = "abtnvfr"; // for the bytes 7 to 13
 

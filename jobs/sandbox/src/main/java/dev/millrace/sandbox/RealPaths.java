@@ -27,8 +27,8 @@ public final class RealPaths {
   /// A lookbehind for the start of a path. A path starts a word, or follows a short option as in
   /// `-I/program/lib`. It doesn't follow an expansion, as in `"$dir"/program/lib`.
   ///
-  /// The first group requires either that the previous character can't be part of a path, or that
-  /// a short option precedes. The other two rule out `$name"`, and `}"` or `)"`.
+  /// The first group requires either that the previous character can't be part of a path, or that a
+  /// short option precedes. The other two rule out `$name"`, and `}"` or `)"`.
   private static final String PATH_START =
       "(?:(?<![\\p{L}\\p{N}_/.~})*-])|(?<=\\s-[A-Za-z]))(?<!\\$\\w{1,64}\")(?<![})]\")";
 

@@ -21,9 +21,9 @@ import java.util.List;
 /// node's files and memory. This filter blocks the other things that a user may do to their own
 /// files and processes, and all networking.
 ///
-/// The filter is a BPF program with one block of instructions for each call. In
-/// `filter.jump(test, operand, ifTrue, ifFalse)`, the last two numbers are how many instructions to
-/// skip. Each block begins with a jump that skips the rest of the block if the call is another one.
+/// The filter is a BPF program with one block of instructions for each call. In `filter.jump(test,
+/// operand, ifTrue, ifFalse)`, the last two numbers are how many instructions to skip. Each block
+/// begins with a jump that skips the rest of the block if the call is another one.
 final class SeccompAllowList {
   private enum Rule {
     ALLOW,

@@ -52,6 +52,7 @@ public final class HomeTime implements Clock {
   private static final Pattern FILE_PATTERN =
       Pattern.compile(
           "daily N\nsettled N\nahead N\n(?:seen N N N (\\S+) N\n)?".replace("N", "(-?\\d{1,18})"));
+
   private static final Uptime UNKNOWN = new Uptime("unknown", 0);
 
   /// @param dailyMillis the time of the last daily cleanup

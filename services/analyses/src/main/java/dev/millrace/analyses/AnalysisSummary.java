@@ -67,8 +67,8 @@ record AnalysisSummary(
   /// digests are therefore a subset of the other's.
   ///
   /// Findings of the same kind are numbered, so that an additional one counts as new. For example,
-  /// if patient 0 has one severe and one moderate ECG finding, the hashed strings are
-  /// `0 MODERATE ECG 1`, `0 SEVERE ECG 1` and `0 MODERATE ECG 2`.
+  /// if patient 0 has one severe and one moderate ECG finding, the hashed strings are `0 MODERATE
+  /// ECG 1`, `0 SEVERE ECG 1` and `0 MODERATE ECG 2`.
   private static List<Integer> digests(List<PersonSummary> persons) {
     List<Integer> digests = new ArrayList<>();
     Map<String, Integer> counts = new HashMap<>();

@@ -194,7 +194,8 @@ public final class ClusterCopies {
       shards
           .sorted()
           .forEach(shard -> {
-            if (!shardsOfChunk.isEmpty() && !shardsOfChunk.getFirst().chunk().equals(shard.chunk())) {
+            if (!shardsOfChunk.isEmpty()
+                && !shardsOfChunk.getFirst().chunk().equals(shard.chunk())) {
               reassembleFromShards(shardsOfChunk, target);
               shardsOfChunk.clear();
             }

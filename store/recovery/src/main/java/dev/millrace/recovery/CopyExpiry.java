@@ -43,14 +43,17 @@ final class CopyExpiry {
 
   /// Corrects the checkpoints' timestamps to match the log order. A timestamp in the future is
   /// lowered to that of a later checkpoint, and then each timestamp is raised to at least that of
-  /// its predecessor. For example, at time 50, the timestamps 10, 99, 30, 20 first become
-  /// 10, 20, 30, 20, and then 10, 20, 30, 30.
+  /// its predecessor. For example, at time 50, the timestamps 10, 99, 30, 20 first become 10, 20,
+  /// 30, 20, and then 10, 20, 30, 30.
   private static long[] correctedTimestamps(List<CopyName.Checkpoint> checkpoints, long nowMillis) {
     long[] timestamps = new long[checkpoints.size()];
     long earliestLaterMillis = Long.MAX_VALUE;
     for (int i = timestamps.length - 1; i >= 0; i--) {
       long recordedMillis = checkpoints.get(i).madeMillis();
-      timestamps[i] = recordedMillis > nowMillis ? Math.min(recordedMillis, earliestLaterMillis) : recordedMillis;
+      timestamps[i] =
+          recordedMillis > nowMillis
+              ? Math.min(recordedMillis, earliestLaterMillis)
+              : recordedMillis;
       earliestLaterMillis = Math.min(earliestLaterMillis, timestamps[i]);
     }
     for (int i = 1; i < timestamps.length; i++) {

@@ -66,10 +66,14 @@ final class VolumeOrders implements Registration {
     // groups (hash buckets) whose hashes differ from those that the leader expects.
     this.served =
         Registration.of(
-            serveWithoutResult(VolumeCalls.OPEN, order -> volumes.open(order.volume(), order.epoch())),
-            serveWithoutResult(VolumeCalls.FENCE, order -> volumes.seal(order.volume(), order.epoch())),
-            serveWithoutResult(VolumeCalls.DROP, order -> volumes.drop(order.volume(), order.epoch())),
-            serveWithoutResult(VolumeCalls.FREE, order -> volumes.free(order.volume(), order.chunks())),
+            serveWithoutResult(
+                VolumeCalls.OPEN, order -> volumes.open(order.volume(), order.epoch())),
+            serveWithoutResult(
+                VolumeCalls.FENCE, order -> volumes.seal(order.volume(), order.epoch())),
+            serveWithoutResult(
+                VolumeCalls.DROP, order -> volumes.drop(order.volume(), order.epoch())),
+            serveWithoutResult(
+                VolumeCalls.FREE, order -> volumes.free(order.volume(), order.chunks())),
             serveOrder(VolumeCalls.INVENTORY, _ -> volumes.inventory()),
             serveOrder(
                 VolumeCalls.PULL,

@@ -213,7 +213,8 @@ final class IndexRun {
       if (entryInPage == 0 && pageInBuffer == 0) {
         read(page, buffer);
       }
-      return IndexEntry.decode(buffer, pageInBuffer * IndexPage.BYTES + entryInPage * IndexEntry.BYTES);
+      return IndexEntry.decode(
+          buffer, pageInBuffer * IndexPage.BYTES + entryInPage * IndexEntry.BYTES);
     }
   }
 

@@ -69,11 +69,11 @@ public final class HistoryOperations {
   ///
   /// @param formerNames the previous names of entries that were moved here, formatted like
   ///   [Departure#to]
-  /// @param gaps the periods whose versions have been permanently deleted, each under the id of
-  ///   the entry that follows it. If the oldest entry was stored before Millrace began to record
-  ///   gaps, an older version may have been deleted without a trace. Such a suspected gap starts
-  ///   at time 0. It is under the entry's id if a retention rule could explain it, and otherwise
-  ///   under [HistoryGap#UNRECORDED]
+  /// @param gaps the periods whose versions have been permanently deleted, each under the id of the
+  ///   entry that follows it. If the oldest entry was stored before Millrace began to record gaps,
+  ///   an older version may have been deleted without a trace. Such a suspected gap starts at time
+  ///   0. It is under the entry's id if a retention rule could explain it, and otherwise under
+  ///   [HistoryGap#UNRECORDED]
   /// @param renamedFrom the old name, if the file was moved here without its history and the source
   ///   version no longer exists
   /// @param misdated whether the first entry after the requested time is dated in the future. Its

@@ -54,9 +54,9 @@ public final class MoveOperations {
   /// @param merge whether a folder may be merged into one that has files
   /// @param onConflict absent to reject a move that has a conflict
   /// @param leaveRights whether grants and policy statements stay with the old names
-  /// @param joinHistories whether two version histories may be merged. That happens if both the
-  ///   old and the new name have versions, and one of the two is a deleted file. If this is false,
-  ///   such a move is rejected
+  /// @param joinHistories whether two version histories may be merged. That happens if both the old
+  ///   and the new name have versions, and one of the two is a deleted file. If this is false, such
+  ///   a move is rejected
   /// @param cutoff the moment of the move's preview (see [PreviewOperations.Cutoff]). A file is
   ///   skipped and reported if it or its destination changed after that
   public record Request(

@@ -74,8 +74,8 @@ public final class RemoteLink implements AutoCloseable {
   ///
   /// Each round lets `reader` read the current plan's chunks from the storage nodes. If it stops
   /// before the plan's end, the gateway relays one chunk's worth of bytes to get past the problem.
-  /// The next round uses a new plan from the position reached. The gateway relays the whole rest
-  /// if a plan has no chunks, or if `PLANS_WITHOUT_PROGRESS` plans in a row deliver nothing.
+  /// The next round uses a new plan from the position reached. The gateway relays the whole rest if
+  /// a plan has no chunks, or if `PLANS_WITHOUT_PROGRESS` plans in a row deliver nothing.
   ///
   /// @param first the initial plan, whose file must still be the link's current target
   /// @throws MillraceException PRECONDITION_FAILED if the file has changed

@@ -44,8 +44,8 @@ public final class DataPort implements AutoCloseable {
   /// concurrency limit, so that other calls still get through when the disks are slow.
   ///
   /// An idle connection is closed after 60 s. Peers send their bodies without delay, so a body may
-  /// pause for only 10 s. Many peers may share a slow network link, so the minimum rate is only
-  /// 4 KiB/s, and is enforced after the first 10 s.
+  /// pause for only 10 s. Many peers may share a slow network link, so the minimum rate is only 4
+  /// KiB/s, and is enforced after the first 10 s.
   private static final HttpLimits LIMITS =
       new HttpLimits(
           HttpLimits.standard().headerBytes(),

@@ -95,8 +95,7 @@ public final class LeaderSearch {
           // as this attempt took, which gives the others time to elect a leader.
           long now = clock.nanoTime();
           if (e.getCause() instanceof IOException && map.with(Role.MASTER).size() > 1) {
-            skipUntilNanos.put(
-                master, now + Math.min(now - startNanos, FIRST_TIMEOUT.toNanos()));
+            skipUntilNanos.put(master, now + Math.min(now - startNanos, FIRST_TIMEOUT.toNanos()));
           }
           // An attempt that the overall deadline cut short says nothing about its master.
           boolean cutShort = now - endNanos >= 0;

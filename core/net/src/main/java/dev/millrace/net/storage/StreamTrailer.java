@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /// The trailer of a chunk that is streamed to a storage node. It carries the data that the writer
-/// knows only once the chunk is complete: the chunk's recovery header (metadata for
-/// `catalog rebuild`), and a signed checksum.
+/// knows only once the chunk is complete: the chunk's recovery header (metadata for `catalog
+/// rebuild`), and a signed checksum.
 ///
 /// ```
 /// up to 4,096 zero bytes, which show that the writer is alive

@@ -9,8 +9,8 @@ import dev.millrace.wire.proto.Id;
 import dev.millrace.wire.proto.ObjectCommandRow;
 import java.util.Optional;
 
-/// Converts an [ObjectCommand.Move], the catalog command that renames keys, to and from protobuf.
-/// A key is moved either with all its versions (`KeyMove.Whole`), or by copying only its current
+/// Converts an [ObjectCommand.Move], the catalog command that renames keys, to and from protobuf. A
+/// key is moved either with all its versions (`KeyMove.Whole`), or by copying only its current
 /// version (`KeyMove.Current`). Both use the same message, and only the second sets `copy`.
 final class MoveCodec {
   private MoveCodec() {}

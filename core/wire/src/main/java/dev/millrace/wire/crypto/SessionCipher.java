@@ -60,7 +60,8 @@ public final class SessionCipher {
     }
   }
 
-  private Cipher cipher(int mode, JobId job, byte[] startsWithNonce) throws GeneralSecurityException {
+  private Cipher cipher(int mode, JobId job, byte[] startsWithNonce)
+      throws GeneralSecurityException {
     Cipher cipher = Primitives.gcm();
     cipher.init(
         mode,

@@ -13,8 +13,8 @@ import java.util.Map;
 /// counted separately. Each piece returns its counts as a byte array called its *state*, and the
 /// states are added up at the end. The counts must therefore stay small enough to fit in a state.
 ///
-/// A value can be any sequence of bytes. It is held as a string with one character per byte
-/// (ISO 8859-1).
+/// A value can be any sequence of bytes. It is held as a string with one character per byte (ISO
+/// 8859-1).
 final class Counts {
   /// The maximum number of distinct values.
   static final int VALUES = 10_000;

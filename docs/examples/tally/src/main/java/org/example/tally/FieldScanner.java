@@ -72,7 +72,8 @@ final class FieldScanner {
   private void endLine() {
     if (length > value.length) {
       throw new InstructionException(
-          "'%s': field %s of a line has more than %s bytes: tally another field, or give its delimiter".formatted(label, wanted, Counts.VALUE_BYTES));
+          "'%s': field %s of a line has more than %s bytes: tally another field, or give its delimiter"
+              .formatted(label, wanted, Counts.VALUE_BYTES));
     }
     counts.add(new String(value, 0, length, ISO_8859_1), 1);
     length = 0;

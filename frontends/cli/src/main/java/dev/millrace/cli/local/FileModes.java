@@ -81,8 +81,8 @@ final class FileModes {
     };
   }
 
-  /// Sets the stored time and mode of a file that belongs to the caller, whatever the umask is.
-  /// It isn't an error if the file system has no modes.
+  /// Sets the stored time and mode of a file that belongs to the caller, whatever the umask is. It
+  /// isn't an error if the file system has no modes.
   static void apply(FileAttributes attributes, Path file) throws IOException {
     try {
       if (attributes.modified().isPresent()) {

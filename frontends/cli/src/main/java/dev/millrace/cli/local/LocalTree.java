@@ -277,7 +277,9 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     if (linkedDataFolder.isPresent()) {
       String end = attributes.isDirectory() ? "/" : "";
       return new Entry(
-          name + end, new Found.Reserved(key + end, child, "a link into " + linkedDataFolder.get()), null);
+          name + end,
+          new Found.Reserved(key + end, child, "a link into " + linkedDataFolder.get()),
+          null);
     }
     if (attributes.isDirectory()) {
       try {

@@ -157,7 +157,8 @@ public final class ClusterJsonViews {
     fields.put("below_target", redundancy.belowTarget());
     fields.put("counting", redundancy.counting());
     fields.put(
-        "counted", redundancy.countedMillis() == 0 ? null : JsonViews.time(redundancy.countedMillis()));
+        "counted",
+        redundancy.countedMillis() == 0 ? null : JsonViews.time(redundancy.countedMillis()));
     fields.put("repairing", repairing(redundancy.repairing()));
     fields.put("problems", problems.stream().map(ClusterJsonViews::problem).toList());
     return fields;

@@ -10,9 +10,11 @@ final class ParallelTest {
   void aTransferThatThrowsAnErrorDoesNotCountAsFinished() {
     Error error = new StackOverflowError();
     try (Parallel transfers = new Parallel(new StopSignal())) {
-      transfers.start(1, () -> {
-        throw error;
-      });
+      transfers.start(
+          1,
+          () -> {
+            throw error;
+          });
       assertThatThrownBy(transfers::finish).isSameAs(error);
     }
   }

@@ -168,8 +168,8 @@ public record CohortRow(RecordingRow recording, int index, Optional<PersonSummar
 
   /// Returns a vital sign's lowest and highest values, its only value, or an empty list. The names
   /// of these figures vary: `min` and `max` for an ordinary sign, `lowest_rate` and `highest_rate`
-  /// for an ECG, `highest` for an early warning score, and one value for a user's script. Rates
-  /// per minute are rounded to whole numbers.
+  /// for an ECG, `highest` for an early warning score, and one value for a user's script. Rates per
+  /// minute are rounded to whole numbers.
   public List<Double> range(String sign) {
     return sign(sign).stream()
         .flatMap(one ->

@@ -45,7 +45,8 @@ public final class ProgramForm {
     boolean sameProgram = originalChoice.equals(Optional.of(choice));
     JobSettings freshSettings =
         base.map(it -> it.switchedTo(choice)).orElseGet(() -> JobSettings.defaults(choice));
-    this.original = sameProgram ? base.orElseThrow() : forRule ? freshSettings.forRule() : freshSettings;
+    this.original =
+        sameProgram ? base.orElseThrow() : forRule ? freshSettings.forRule() : freshSettings;
     Program program = original.program();
     this.arguments =
         program instanceof Program.Instruction instructionProgram

@@ -85,8 +85,8 @@ final class Checksums {
   }
 
   /// Computes the checksum of a whole multipart upload from the checksums of its parts, without
-  /// reading the data. For a full-object CRC, the CRC of A followed by B is
-  /// `shift(crc(A), size(B)) ^ crc(B)`, which is applied once for each part.
+  /// reading the data. For a full-object CRC, the CRC of A followed by B is `shift(crc(A), size(B))
+  /// ^ crc(B)`, which is applied once for each part.
   ///
   /// @param kind a [#placeholder] that gives the algorithm and type
   static Checksum join(Checksum kind, List<MultipartUpload.Part> parts) {

@@ -34,6 +34,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
       Pattern.compile(
           "(?:elapsed|chart|local|utc|event|date(?:and)?)?time(?:stamp)?(?:utc|local|ms|s|sec|seconds|min)?"
               + "|t|ts|elapsed|epoch|(?:milli)?seconds?|millis|m?secs?|ms|minutes?|hours?|(?:uhr)?zeit(?:stempel)?|(?:recorded|measured)at");
+
   private static final List<Pattern> COMPONENT_NAMES =
       Stream.of(
               "year|jahr",

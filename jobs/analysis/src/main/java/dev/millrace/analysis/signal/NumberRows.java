@@ -21,6 +21,7 @@ final class NumberRows {
   /// surplus bytes after it, which lie beyond `length` and so are ignored.
   private static final VarHandle WORDS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
   private static final int CACHE_SLOTS = 1 << 11;
   private static final int MAX_CACHED_VALUE = 99_999;
   private static final long[] POWERS = new long[MAX_DECIMALS + 1];

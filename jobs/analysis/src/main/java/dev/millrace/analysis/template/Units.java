@@ -17,6 +17,7 @@ public final class Units {
   private static final Pattern KNOWN =
       Pattern.compile(
           "l?/min|%|°[cf]|k|mmhg|kpa|cmh2o|hz|[mμ]?v|mg/dl|mmol/l|kg|lbs?|cm|ml|[mμn]?s|min|h|days|[hmsdy:./-]{5,}");
+
   private static final Pattern IGNORED = Pattern.compile("[\\[\\](){} ]");
   private static final List<Map.Entry<Pattern, String>> SPELLINGS =
       List.of(

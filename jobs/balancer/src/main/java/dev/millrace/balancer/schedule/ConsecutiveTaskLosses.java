@@ -42,8 +42,7 @@ final class ConsecutiveTaskLosses {
       rounds++;
       lastRoundNanos = now;
     }
-    lastError =
-        error.length() > MAX_ERROR_CHARS ? Text.head(error, MAX_ERROR_CHARS) + "…" : error;
+    lastError = error.length() > MAX_ERROR_CHARS ? Text.head(error, MAX_ERROR_CHARS) + "…" : error;
   }
 
   void reset() {

@@ -54,9 +54,7 @@ record SandboxRunner(
       } finally {
         // If a stored file couldn't be read, report that error. Whatever the process reports is
         // only its consequence.
-        started
-            .runFiles()
-            .requireNoFailedReads();
+        started.runFiles().requireNoFailedReads();
       }
     } finally {
       if (!options.unsandboxed()) {

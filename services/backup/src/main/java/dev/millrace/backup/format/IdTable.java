@@ -132,8 +132,8 @@ final class IdTable implements AutoCloseable {
     return slots.get(ValueLayout.JAVA_LONG, slot * SLOT_BYTES + which * Long.BYTES);
   }
 
-  /// Hashes an id to a slot. The upper 64 bits of `hash * capacity` are always below `capacity`,
-  /// so no division is needed.
+  /// Hashes an id to a slot. The upper 64 bits of `hash * capacity` are always below `capacity`, so
+  /// no division is needed.
   private int initialSlot(Id128 id) {
     return (int)
         Math.unsignedMultiplyHigh(

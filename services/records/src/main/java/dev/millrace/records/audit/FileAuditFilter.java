@@ -99,8 +99,8 @@ final class FileAuditFilter {
   /// result.
   private final Map<String, Long> analysed = new HashMap<>();
 
-  /// Follows moves, using the catalog's move records instead of the log. Each name that it finds
-  /// is added to `copies`.
+  /// Follows moves, using the catalog's move records instead of the log. Each name that it finds is
+  /// added to `copies`.
   private final FileNameHistory otherNames;
 
   private int aliasCount;

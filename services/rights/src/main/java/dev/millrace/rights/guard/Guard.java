@@ -64,8 +64,8 @@ public final class Guard implements PermissionCheck {
   private final Predicate<Caller> mayDestroy;
 
   /// @param backend the implementation, which performs no checks
-  /// @param mayDestroy whether a caller may permanently delete versions, which an administrator
-  ///   can disable
+  /// @param mayDestroy whether a caller may permanently delete versions, which an administrator can
+  ///   disable
   public Guard(
       Millrace backend,
       Catalog catalog,

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 final class S3Authorization {
   private static final String EXISTING_TAG = "s3:existingobjecttag/";
 
-  /// The actions that manage a bucket policy. The policy can't deny them to the bucket's owners,
-  /// so that they can't lock themselves out.
+  /// The actions that manage a bucket policy. The policy can't deny them to the bucket's owners, so
+  /// that they can't lock themselves out.
   private static final Set<S3Action> BUCKET_POLICY_ACTIONS =
       EnumSet.of(
           S3Action.GET_BUCKET_POLICY, S3Action.PUT_BUCKET_POLICY, S3Action.DELETE_BUCKET_POLICY);

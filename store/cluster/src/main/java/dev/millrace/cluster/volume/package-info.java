@@ -9,9 +9,9 @@
 /// versions. A standalone node reuses the census and the ledger through `MachineLedger`.
 ///
 /// In this package, a chunk is *named* if a version or a job references it, and a *stray* is a copy
-/// or shard on a node that isn't a member. Two invariants must hold: a volume gets a new epoch
-/// (a version number that makes nodes reject older writers) before its members change, and no copy
-/// is deleted until the remaining members have been verified.
+/// or shard on a node that isn't a member. Two invariants must hold: a volume gets a new epoch (a
+/// version number that makes nodes reject older writers) before its members change, and no copy is
+/// deleted until the remaining members have been verified.
 @NullMarked
 package dev.millrace.cluster.volume;
 
