@@ -139,7 +139,7 @@ final class BalancerRole implements AutoCloseable {
     try (leaseClient) {
       while (true) {
         Optional<Balancer> currentBalancer = running;
-        // house: the lease decides each pause, so there is no period
+        // NOLINT: not a periodic task, because the lease decides the length of each pause
         Thread.sleep(
             leaseClient.step(
                 currentBalancer.filter(Balancer::idle).isPresent(),

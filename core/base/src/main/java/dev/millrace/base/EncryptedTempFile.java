@@ -45,7 +45,7 @@ public final class EncryptedTempFile implements Closeable {
 
   /// Creates an empty file in `folder`, which must exist.
   public static EncryptedTempFile create(Path folder) throws IOException {
-    // house: the lint rule against plain temporary files is waived, as this class encrypts the file
+    // NOLINT: a plain temporary file is safe here, because this class encrypts its contents
     Path path = Files.createTempFile(folder, "millrace-", "");
     Optional<Path> name = Platform.of(path).isWindows() ? Optional.of(path) : Optional.empty();
     try {

@@ -35,7 +35,7 @@ public final class MachineLoad {
     while (processors > 0) {
       loadFactor =
           loadFactor.withSample(System.nanoTime(), runnable(read("/proc/loadavg")) / processors);
-      // house: sleep here, because a scheduled task needs the clock, which depends on this loop
+      // NOLINT: sleep here, because a scheduled task needs the clock, which depends on this loop
       Waits.uninterrupted(() -> Thread.sleep(SAMPLE_INTERVAL));
     }
   }
@@ -58,7 +58,7 @@ public final class MachineLoad {
   }
 
   private static String read(String file) {
-    // house: this runs four times a second, and a channel costs several times as much
+    // NOLINT: a FileChannel is several times slower, and this runs four times a second
     try (var in = new FileInputStream(file)) {
       return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
     } catch (IOException _) {

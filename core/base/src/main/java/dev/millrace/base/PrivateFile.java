@@ -32,7 +32,7 @@ public final class PrivateFile {
   /// owner-only, as exFAT does. Returns false if no file can be created there.
   public static boolean ignoresModes(Path folder) {
     try {
-      // house: the probe file stays empty, so it needs no encryption
+      // NOLINT: the probe file stays empty, so it needs no encryption
       Path probe = Files.createTempFile(folder, ".mode", "");
       try {
         return !PosixFilePermissions.toString(Files.getPosixFilePermissions(probe))

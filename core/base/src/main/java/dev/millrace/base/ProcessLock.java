@@ -54,7 +54,7 @@ public final class ProcessLock implements Closeable {
         return lock;
       }
       // Another thread of this process holds or awaits the lock, or `keepWaiting` returned false.
-      TimeUnit.MILLISECONDS.sleep(TICK_MILLIS); // house: the caller is waiting for the lock
+      TimeUnit.MILLISECONDS.sleep(TICK_MILLIS); // NOLINT: the caller is waiting for the lock
     }
     return Optional.empty();
   }

@@ -42,7 +42,7 @@ public record Retry(int attempts, Duration first, Duration longest, Consumer<Dur
           throw e;
         }
       }
-      // house: unseeded randomness is allowed here, as it affects only the length of a pause
+      // NOLINT: unseeded randomness is allowed here, as it affects only the length of a pause
       pause.accept(Duration.ofNanos(nanos / 2 + ThreadLocalRandom.current().nextLong(nanos + 1)));
       nanos = Math.min(2 * nanos, longest.toNanos());
     }

@@ -39,7 +39,7 @@ public final class Waits {
   /// @throws MillraceException INTERRUPTED
   public static void pause(String what, Duration time) {
     try {
-      Thread.sleep(time); // house: no event says when another node is ready
+      Thread.sleep(time); // NOLINT: polling, as no event says when a node is ready
     } catch (InterruptedException e) {
       throw interrupted(what + ": interrupted while waiting: try again", e);
     }

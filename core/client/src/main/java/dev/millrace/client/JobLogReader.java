@@ -110,7 +110,7 @@ public final class JobLogReader {
       if (!proceed.getAsBoolean()) {
         return;
       }
-      // house: no event says that the last run of a cancelled job has exited
+      // NOLINT: this has to poll, because no event reports that a cancelled job has exited
       Waits.pause("the end of a cancelled job's runs", POLL);
     }
     read(sink);

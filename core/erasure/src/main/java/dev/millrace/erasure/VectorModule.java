@@ -24,7 +24,7 @@ final class VectorModule {
       return true;
     }
     try {
-      // house: the compiler refuses to name an internal class of the JDK
+      // NOLINT: reflection, because the compiler refuses to name an internal class of the JDK
       Class.forName("jdk.internal.module.Modules")
           .getMethod("loadModule", String.class)
           .invoke(null, NAME);

@@ -233,7 +233,7 @@ public final class S3Client {
     reply.body().close();
     var errorResponse = ErrorResponse.of(reply.status(), start, headers);
     if (errorResponse.status() == 400
-        // house: MinIO refuses a `Host` with an underscore, and has no code of its own for that
+        // NOLINT: MinIO refuses a `Host` with an underscore, and has no code of its own for that
         && errorResponse.message().contains("invalid hostname")
         && !destination.hasStandardHost()) {
       endpoint = destination.withResolvedAddress();

@@ -38,7 +38,7 @@ final class EnvironmentsDirectory {
   /// Creates a folder for [Sandbox#newEnvironmentFolder], with a name that no earlier process has
   /// used.
   Path newFolder() throws IOException {
-    // house: programs execute these files, so they can't be encrypted; the worker deletes them
+    // NOLINT: programs execute these files, so they can't be encrypted; the worker deletes them
     Path created = Files.createTempDirectory(exposedFiles.ensureSiblingFolder(SUFFIX), "");
     exposedFiles.giveToSandboxUser(created);
     return created;

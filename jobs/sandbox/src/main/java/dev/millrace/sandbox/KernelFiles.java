@@ -30,7 +30,7 @@ final class KernelFiles implements Closeable {
     }
     RandomAccessFile file = open.get(path);
     if (file == null) {
-      // house: not a FileChannel, because a thread interrupt would close it
+      // NOLINT: not a FileChannel, because a thread interrupt would close it
       file = new RandomAccessFile(path.toFile(), "r");
       open.put(path, file);
     }

@@ -44,7 +44,7 @@ public final class ProcessCgroup implements AutoCloseable {
   private void join(SandboxLimits limits) throws IOException {
     // `CgroupFinder` lists the cgroups that it creates in a file, for cleaning up after a crash. A
     // volunteer must leave nothing on the disk, so it gets a temporary file that is deleted below.
-    // house: the file needs no encryption, because it holds only the names of cgroups
+    // NOLINT: the file needs no encryption, because it holds only the names of cgroups
     Path folderListFile = Files.createTempFile(NAME, "");
     CgroupFactory cgroupFactory;
     try {

@@ -26,7 +26,7 @@ final class ReusablePipe {
     int descriptor = Libc.pipe(capacityBytes);
     cleanup.add(() -> Libc.close(descriptor));
     this.path = Path.of("/proc/self").toRealPath().resolve("fd/" + descriptor);
-    // house: a channel can't say how many bytes a pipe holds
+    // NOLINT: not a FileChannel, which can't tell how many bytes are waiting in a pipe
     this.drainReader = cleanup.closeLater(new FileInputStream(path.toFile()));
   }
 

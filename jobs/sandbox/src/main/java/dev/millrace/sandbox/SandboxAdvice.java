@@ -87,12 +87,12 @@ final class SandboxAdvice {
     if (stderr.contains("Unknown option")) {
       return NEWER_BUBBLEWRAP;
     }
-    // house: bubblewrap reports the cause only as text, which it never translates
+    // NOLINT: bubblewrap reports the cause only as text, which it never translates
     boolean denied = stderr.contains("Permission denied") || stderr.contains("not permitted");
     if (denied && facts.kernelSetting(APPARMOR_SETTING).filter("1"::equals).isPresent()) {
       return APPARMOR;
     }
-    // house: bubblewrap reports this cause only as text too
+    // NOLINT: bubblewrap reports this cause only as text too
     if (stderr.contains("ENOSPC") || stderr.contains("No space left on device")) {
       return "user namespaces are used up or forbidden: as root: sysctl -w user.max_user_namespaces=10000, and make it permanent in /etc/sysctl.d";
     }

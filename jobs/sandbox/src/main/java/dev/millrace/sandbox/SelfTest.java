@@ -285,7 +285,7 @@ final class SelfTest {
       Function<SandboxRequest, RunningProgram> starter, String firstProcess) throws IOException {
     List<Property> found = new ArrayList<>();
     Path hostFile =
-        // house: a plain temporary file is safe here, because nothing is written to it
+        // NOLINT: a plain temporary file is safe here, because nothing is written to it
         Files.createTempFile(
             "millrace-host",
             ".txt",

@@ -24,7 +24,7 @@ public final class ParentWatchdog {
         .name("millrace-parent-watchdog")
         .start(() -> {
           while (owner.filter(Processes::isRunning).isPresent()) {
-            // house: it waits for the end of its owner, and is no part of a node
+            // NOLINT: a plain sleep, because this watchdog is not one of a node's background tasks
             Waits.uninterrupted(() -> Thread.sleep(POLL));
           }
           System.exit(ExitStatus.FAILED);

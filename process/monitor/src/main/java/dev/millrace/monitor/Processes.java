@@ -30,7 +30,7 @@ final class Processes {
   /// `/proc/PID/stat`, the state follows the command name in parentheses, so a zombie reads `123
   /// (java) Z`.
   static boolean isRunning(ProcessHandle process) {
-    // house: this runs several times a second, and a channel costs several times as much
+    // NOLINT: a FileChannel is several times slower, and this runs several times a second
     try (var file = new FileInputStream("/proc/" + process.pid() + "/stat")) {
       String stat = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);
       return !stat.startsWith(") Z", stat.lastIndexOf(')')) && process.isAlive();

@@ -293,7 +293,7 @@ public final class Erasures implements AutoCloseable {
   private void awaitRuns(JobId id) {
     var anyLog = new LogRequest(1, Map.of());
     for (int i = 0; i < STOPPING_POLLS && !jobs.get().running(id, anyLog).isEmpty(); i++) {
-      // house: no event says that the last run of a cancelled job has exited
+      // NOLINT: this has to poll, because no event reports that a cancelled job has exited
       Waits.pause("the end of a cancelled job's runs", STOPPING_POLL);
     }
   }

@@ -32,7 +32,7 @@ final class ProviderFailures {
       isCertificateError |= cause instanceof CertificateException;
     }
     String reason = cause instanceof UnknownHostException ? "no such host" : cause.getMessage();
-    // house: the LDAP library reports a wrong host name only in words.
+    // NOLINT: the LDAP library reports a wrong host name only in words.
     return isCertificateError || String.valueOf(reason).startsWith("Hostname verification")
         ? of(
             what,

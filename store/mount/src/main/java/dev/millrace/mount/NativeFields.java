@@ -2,7 +2,7 @@ package dev.millrace.mount;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.reflect.Method; // house: jFUSE has no other way to this field
+import java.lang.reflect.Method; // NOLINT: jFUSE has no other way to this field
 import org.cryptomator.jfuse.api.FileInfo;
 import org.cryptomator.jfuse.api.FuseConfig;
 import org.cryptomator.jfuse.api.Stat;
@@ -23,7 +23,7 @@ final class NativeFields {
         @Override
         protected Method computeValue(Class<?> type) {
           Method accessor = type.getRecordComponents()[0].getAccessor();
-          accessor.setAccessible(true); // house: the library has no other way to this field
+          accessor.setAccessible(true); // NOLINT: the library has no other way to this field
           return accessor;
         }
       };

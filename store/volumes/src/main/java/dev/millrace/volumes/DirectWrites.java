@@ -42,7 +42,7 @@ final class DirectWrites implements AutoCloseable {
   /// `jdk.unsupported` module.
   private static Optional<OpenOption> findDirectOption() {
     try {
-      // house: reflection avoids a javac warning for this type that can't be suppressed
+      // NOLINT: reflection avoids a javac warning for this type that can't be suppressed
       Class<?> type = Class.forName("com.sun.nio.file.ExtendedOpenOption");
       for (Object option : type.getEnumConstants()) {
         if (option instanceof OpenOption found && found.toString().equals("DIRECT")) {

@@ -73,7 +73,7 @@ public final class DiskStore implements ChunkStore {
     this.reads = new DiskLatencyTracker(Clock.system());
     this.writes = new DiskLatencyTracker(Clock.system());
     this.syncs =
-        // house: the threads are named and reused, and there is at most one per segment
+        // NOLINT: the threads are named and reused, and there is at most one per segment
         Executors.newCachedThreadPool(
             Thread.ofPlatform().daemon().name("volume-sync-", 0).factory());
     this.context =

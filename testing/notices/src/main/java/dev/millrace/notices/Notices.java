@@ -18,8 +18,8 @@ record Notices(Path records) {
       new Notices(Path.of(arguments[0]))
           .write(stage.resolve("lib"), stage.resolve("runtime"), arguments[2], stage);
     } catch (UnknownLicence e) {
-      System.err.println("package: " + e.getMessage()); // house: a program of its own
-      System.exit(1); // house: a program of its own
+      System.err.println("package: " + e.getMessage()); // NOLINT: a program of its own
+      System.exit(1); // NOLINT: a program of its own
     }
   }
 

@@ -86,6 +86,6 @@ final class ForkMain implements TestExecutionListener {
   private void fail(String name, Throwable failure) {
     failures.incrementAndGet();
     System.out.println("\n" + FAILED + name);
-    failure.printStackTrace(System.out); // house: this is the log of the test
+    failure.printStackTrace(System.out); // NOLINT: this is the log of the test
   }
 }

@@ -37,7 +37,7 @@ public abstract class FuzzTarget {
 
   /// Jazzer calls this first, with the name of a subclass and the folder of its corpus.
   public static void fuzzerInitialize(String[] arguments) throws Exception {
-    // house: Jazzer calls only static methods, so the target comes by its name.
+    // NOLINT: Jazzer calls only static methods, so the target comes by its name.
     searched = (FuzzTarget) ReflectionSupport.newInstance(Class.forName(arguments[0]));
     int number = 0;
     for (byte[] sample : searched.samples()) {

@@ -112,7 +112,7 @@ public final class AccountOperations {
       Optional<Long> expiresMillis,
       boolean current,
       Optional<KeyLimit> limit) {
-    // house: release 0.2 offered this constructor.
+    // NOLINT: this constructor has too many parameters, but release 0.2 made it public API
     public Credential(
         String id,
         String user,

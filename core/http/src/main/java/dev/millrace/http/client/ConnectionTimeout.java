@@ -66,7 +66,7 @@ public final class ConnectionTimeout implements AutoCloseable {
     // The timer thread is woken whenever a new task becomes the earliest in its queue. This empty
     // task is always due within a second, so a longer timeout is never the earliest. That saves a
     // context switch per request.
-    // house: it does no work
+    // NOLINT: a plain JDK timer is enough here, because this task does no work
     var _ = timer.scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.SECONDS);
     return timer;
   }

@@ -86,7 +86,7 @@ final class MasterKeyFile {
     }
     try {
       Path temporary =
-          // house: this temporary file is renamed to become the key file
+          // NOLINT: this temporary file is renamed to become the key file
           Files.createTempFile(
               folder, ".keys", ".new", PosixFilePermissions.asFileAttribute(OWNER_ONLY));
       try {

@@ -182,7 +182,7 @@ public final class EnvironmentsCommand implements Command {
       Path file = path.toRealPath();
       // The sandbox also exposes an environment at the path where it was built, so this folder will
       // appear in the command's own `/tmp`. The leading dot hides it there.
-      // house: micromamba writes packages there, and no stored bytes
+      // NOLINT: this folder needs no encryption, because it holds only conda packages
       Path work = Files.createTempDirectory(EncryptedTempFile.systemFolder(), ".millrace-");
       try {
         Micromamba.create(file, work.resolve("env"), session);

@@ -145,7 +145,7 @@ public final class ImageImport {
   public ImageInfo pull(ImageReference reference, Optional<Login> login, OutputStream sink) {
     Path temporary = EncryptedTempFile.systemFolder();
     try {
-      // house: skopeo writes the registry's files there, and no stored bytes
+      // NOLINT: this folder needs no encryption, because it holds only the registry's files
       Path work = Files.createTempDirectory(temporary, ".millrace-");
       try {
         return withSourceInErrors(

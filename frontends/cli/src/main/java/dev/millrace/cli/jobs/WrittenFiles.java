@@ -85,7 +85,7 @@ final class WrittenFiles {
           file.path(), String.join(SEPARATOR, file.md5(), file.output(), file.input()));
     }
     try {
-      // house: a lint waiver, because this temporary file is renamed to become the manifest
+      // NOLINT: this temporary file is renamed to become the manifest
       Path next = Files.createTempFile(Files.createDirectories(manifestFolder), "next", "");
       try (OutputStream out = Files.newOutputStream(next)) {
         saved.store(out, folder.toString());

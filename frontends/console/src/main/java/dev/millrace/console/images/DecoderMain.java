@@ -61,7 +61,7 @@ final class DecoderMain {
   private DecoderMain() {}
 
   static void main() throws IOException {
-    // house: this is a program of its own, and a decoder may never return
+    // NOLINT: halting is allowed, as this is a separate process whose decoder may never return
     Runnable halt = () -> Runtime.getRuntime().halt(1);
     var _ = ProcessHandle.current().parent().orElseThrow().onExit().thenRun(halt);
     ImageIO.setUseCache(false); // ImageIO's cache is an unencrypted file.

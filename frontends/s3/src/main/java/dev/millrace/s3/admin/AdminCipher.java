@@ -131,7 +131,7 @@ final class AdminCipher {
   /// only one runs at a time, and only if there is enough free memory.
   private synchronized byte[] argon2(String secret, byte[] salt) {
     if (!hasEnoughFreeHeap()) {
-      System.gc(); // house: garbage counts as used heap, and running out of memory stops the node.
+      System.gc(); // NOLINT: garbage counts as used heap, and running out of memory stops the node.
       if (!hasEnoughFreeHeap()) {
         throw new MillraceException(
             ErrorCode.BUSY, "mc admin: the node is short of memory: try again");

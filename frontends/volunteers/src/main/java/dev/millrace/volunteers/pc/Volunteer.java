@@ -198,7 +198,7 @@ public final class Volunteer {
     if (why.equals(Optional.of(PausePolicy.LOW_MEMORY_REASON))
         && places.availablePermits() == capacity.places()
         && lowMemoryTicks++ % COLLECTION_TICKS == 0) {
-      System.gc(); // house: only a full collection gives the heap back to the system
+      System.gc(); // NOLINT: only a full collection gives the heap back to the system
     }
     return why;
   }

@@ -139,7 +139,7 @@ public final class LauncherMain {
           int group = Native.call("getpgid", child);
           Native.call("kill", group > 1 ? -group : child, SIGKILL);
         }
-        // house: waits for killed processes
+        // NOLINT: this has to poll until the killed processes are gone
         LockSupport.parkNanos(SWEEP_NANOS);
       }
     }

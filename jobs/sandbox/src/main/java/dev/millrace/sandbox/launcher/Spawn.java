@@ -76,7 +76,7 @@ final class Spawn {
       FutureTask<Integer> spawned = new FutureTask<>(this::restrictAndSpawn);
       Thread.ofPlatform().name("spawn").start(spawned).join();
       while (Files.exists(Path.of("/proc/self/task", Integer.toString(threadId)))) {
-        // house: waits for the exit of a thread
+        // NOLINT: this has to poll until the thread has exited
         LockSupport.parkNanos(EXIT_POLL_NANOS);
       }
       return spawned.get();

@@ -295,7 +295,7 @@ public final class CsvTable {
   /// Whether surveying all rows, instead of a sample, might avoid this failure or produce a better
   /// error message.
   public boolean mayNeedFullScan(Engine.Failure failure) {
-    // house: DuckDB reports errors only as text, and its process has no locale
+    // NOLINT: DuckDB reports errors only as text, and its process has no locale
     String message = String.valueOf(failure.getMessage());
     boolean untyped =
         columns.values().stream().anyMatch(column -> column.type() == CellType.UNKNOWN);

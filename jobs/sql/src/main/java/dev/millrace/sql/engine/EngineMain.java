@@ -63,7 +63,7 @@ public final class EngineMain {
   };
 
   private final DataInputStream in =
-      new DataInputStream(System.in); // house: the pipe from the worker
+      new DataInputStream(System.in); // NOLINT: the pipe from the worker
   private final DataOutputStream out =
       new DataOutputStream(
           new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16));
@@ -73,7 +73,7 @@ public final class EngineMain {
   /// Runs the engine. The arguments are DuckDB settings, as alternating names and values.
   public static void main(String[] settings) throws Exception {
     Files.createDirectory(Path.of(SCRATCH));
-    String inputs = System.getenv(Subprocess.INPUTS); // house: the sandbox sets it
+    String inputs = System.getenv(Subprocess.INPUTS); // NOLINT: the sandbox sets it
     if (inputs != null) {
       // With this link, mr://BUCKET/KEY is a relative path.
       Files.createSymbolicLink(Path.of("mr:"), Path.of(inputs));
@@ -86,7 +86,7 @@ public final class EngineMain {
     var engine = new EngineMain();
     engine.warmUp(database);
     engine.serve(database);
-    Runtime.getRuntime().halt(0); // house: nothing is left to save
+    Runtime.getRuntime().halt(0); // NOLINT: nothing is left to save
   }
 
   /// Runs the warm-up statements while waiting for the first request.

@@ -100,7 +100,7 @@ final class EngineErrors {
   }
 
   private static String unwrapped(Engine.Failure failure) {
-    // house: matching on message text is allowed: DuckDB gives only text, never localized
+    // NOLINT: matching on message text is allowed: DuckDB gives only text, never localized
     String message = String.valueOf(failure.getMessage());
     return WRAPPER.matcher(message).replaceFirst("");
   }

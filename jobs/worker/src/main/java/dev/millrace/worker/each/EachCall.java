@@ -103,7 +103,7 @@ public final class EachCall implements Call {
         && failure.code() != ErrorCode.LIMIT_HIT) {
       return failure;
     }
-    // house: its text decides only whether the name is repeated
+    // NOLINT: the message is inspected only to avoid repeating the name
     String why = String.valueOf(failure.getMessage());
     String name = Text.printable(label);
     return new MillraceException(

@@ -39,7 +39,7 @@ final class ProgramRun {
   /// The carrier threads. They block in pipes, so they are platform threads. The worker's limit on
   /// concurrent tasks bounds their number.
   private static final Executor CARRIERS =
-      // house: a pool is used because starting three threads would slow a short run
+      // NOLINT: a pool is used because starting three threads would slow a short run
       Executors.newCachedThreadPool(
           Thread.ofPlatform()
               .daemon()
@@ -232,7 +232,7 @@ final class ProgramRun {
       Check.that(!Thread.interrupted(), "a task was interrupted");
       if (guard != null) {
         guard.run();
-        // house: the guard belongs to this run, and no event signals what it checks
+        // NOLINT: this has to poll, because no event signals what the guard checks
         Waits.pause("a program", GUARD_INTERVAL);
       } else if (streamsFinished.getCount() > 0 && failure.get() == null) {
         context.park();

@@ -29,7 +29,7 @@ enum ReachedLimit {
   /// @param reachedProcessLimit whether the kernel has refused a process or a thread
   /// @param errorTail the end of standard error
   static Optional<ReachedLimit> of(SandboxEnd end, boolean reachedProcessLimit, String errorTail) {
-    // house: a program gives only the words of the C library, which a sandbox does not translate
+    // NOLINT: match the text, as programs print only libc's message, untranslated in a sandbox
     Predicate<String> says = errorTail::contains;
     if (says.test("No space left on device")) {
       return Optional.of(SCRATCH);

@@ -65,7 +65,7 @@ record RunName(String input, String subject, Map<String, String> details) {
   /// …`. Other errors are returned unchanged.
   MillraceException withFullSubject(MillraceException failure) {
     String general = of("program", input).subject();
-    // house: only the wording of the message depends on its text
+    // NOLINT: the message is inspected only to reword it, never to decide what happens
     String message = String.valueOf(failure.getMessage());
     return message.startsWith(general + ": ")
         ? failure.reworded(subject + message.substring(general.length())).withDetails(details)

@@ -531,7 +531,7 @@ final class Shell {
       return Optional.of(
           "check the command's name: only the image's programs and shipped files are available");
     }
-    // house: a program reports only the C library's text, and this merely chooses a hint
+    // NOLINT: a program reports only the C library's text, and this merely chooses a hint
     if (inImage && ended.lastLine().contains("Read-only file system")) {
       return Optional.of(
           "the image is read-only: write to the working folder or /tmp, and try --env HOME=/tmp");

@@ -131,7 +131,7 @@ public final class ShippedFiles {
   private long write(Shipped shipped, StoredFile stored) {
     Path target = localPath(shipped);
     try {
-      // house: a command runs this file
+      // NOLINT: this file can't be encrypted, because a command runs it
       Path part = Files.createTempFile(Files.createDirectories(folder), "part", "");
       try {
         try (OutputStream out = Files.newOutputStream(part)) {

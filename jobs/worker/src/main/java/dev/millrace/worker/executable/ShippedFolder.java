@@ -47,7 +47,7 @@ final class ShippedFolder {
   static long unpack(String name, Path archive, Path target) {
     ShippedFolder folder = new ShippedFolder(name);
     try (ZipFile zip = new ZipFile(archive.toFile())) {
-      // house: a command runs these files, and ShippedFiles removes them
+      // NOLINT: these files can't be encrypted, as a command runs them; ShippedFiles removes them
       Path part = Files.createTempDirectory(archive.toAbsolutePath().getParent(), "part");
       try {
         folder.write(zip, part);

@@ -213,7 +213,7 @@ final class PluginJar implements AutoCloseable {
   /// Why loading failed, and the remedy.
   private String reason(MillraceException failure) {
     if (!(failure.getCause() instanceof PluginFailure thrown)) {
-      // house: its text decides only whether the name is repeated
+      // NOLINT: the message is inspected only to avoid repeating the name
       String message = String.valueOf(failure.getMessage());
       String prefix = "plug-in " + name() + ": ";
       return message.startsWith(prefix) ? message.substring(prefix.length()) : message;

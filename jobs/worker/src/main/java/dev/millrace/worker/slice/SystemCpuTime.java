@@ -19,7 +19,7 @@ final class SystemCpuTime implements CpuTime {
   @Override
   public OptionalLong ofThisThread() {
     byte[] text = new byte[FIRST_FIELD_BYTES];
-    // house: this runs twice a task, and a channel costs several times as much
+    // NOLINT: a FileChannel is several times slower, and this runs twice for each task
     try (InputStream in = new FileInputStream(STATISTICS)) {
       int length = in.read(text);
       long nanos = 0;

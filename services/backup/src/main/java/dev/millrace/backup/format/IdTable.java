@@ -58,7 +58,7 @@ final class IdTable implements AutoCloseable {
     }
     try (FileChannel file =
         FileChannel.open(
-            // house: it is mapped, and holds only ids and offsets
+            // NOLINT: this memory-mapped file needs no encryption: it holds only ids and offsets
             Files.createTempFile(scratch, "backup-index", ""),
             StandardOpenOption.READ,
             StandardOpenOption.WRITE,

@@ -69,7 +69,7 @@ final class LaterErasures {
 
   private static Path privateFolder(Path scratch) {
     try {
-      // house: RocksDB needs a folder; the bytes of files are encrypted in its rows
+      // NOLINT: RocksDB needs a folder; the bytes of files are encrypted in its rows
       return Files.createTempDirectory(scratch, "millrace-snapshot");
     } catch (IOException e) {
       throw new MillraceException(

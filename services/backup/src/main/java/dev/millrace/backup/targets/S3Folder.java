@@ -98,7 +98,7 @@ record S3Folder(BackupTarget target, S3Client client, String bucket, String pref
   }
 
   MillraceException failure(ErrorResponse errorResponse) {
-    // house: match the text, because S3 servers have no common error code for a quota
+    // NOLINT: match the text, because S3 servers have no common error code for a quota
     if (errorResponse.status() == 507
         || errorResponse.describe().toLowerCase(Locale.ROOT).contains("quota")) {
       return target.fullError();

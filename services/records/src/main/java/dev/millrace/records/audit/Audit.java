@@ -96,7 +96,7 @@ public final class Audit implements AutoCloseable {
   /// Creates a log writer for temporary use, such as by one command. Its background task doesn't
   /// appear in any node's list.
   public static Audit shortLived(Records records, Clock clock, IdSource ids) {
-    return new Audit(records, new Duties(clock), ids); // house: its close writes what is left
+    return new Audit(records, new Duties(clock), ids); // NOLINT: its close writes what is left
   }
 
   public Audit(Records records, Duties duties, IdSource ids) {

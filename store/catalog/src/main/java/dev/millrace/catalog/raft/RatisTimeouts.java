@@ -1,7 +1,7 @@
 package dev.millrace.catalog.raft;
 
 import dev.millrace.base.Clock;
-import java.lang.reflect.Field; // house: Ratis can't change its time-outs while it runs
+import java.lang.reflect.Field; // NOLINT: Ratis can't change its time-outs while it runs
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,7 +24,7 @@ final class RatisTimeouts implements DivisionProperties {
   /// maximum, and its follower thread would die if the maximum had dropped below that minimum in
   /// between.
   private final ThreadLocal<Integer> lastMinimum =
-      ThreadLocal.withInitial(() -> 0); // house: Ratis passes nothing from one call to the next
+      ThreadLocal.withInitial(() -> 0); // NOLINT: Ratis passes nothing from one call to the next
 
   private final DivisionProperties fixed;
   private final DivisionInfo info;
@@ -50,8 +50,8 @@ final class RatisTimeouts implements DivisionProperties {
   }
 
   private static Field field(RaftServer.Division raft, String name) throws NoSuchFieldException {
-    Field field = raft.getClass().getDeclaredField(name); // house: Ratis has no setter for it
-    field.setAccessible(true); // house: Ratis has no setter for this field
+    Field field = raft.getClass().getDeclaredField(name); // NOLINT: Ratis has no setter for it
+    field.setAccessible(true); // NOLINT: Ratis has no setter for this field
     return field;
   }
 

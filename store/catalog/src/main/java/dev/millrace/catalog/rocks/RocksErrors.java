@@ -29,7 +29,7 @@ final class RocksErrors {
               .formatted(folder, message),
           failure);
     }
-    // house: RocksDB has no status code for this, and never localises its messages
+    // NOLINT: RocksDB has no status code for this, and never localises its messages
     if (message.contains("lock hold by current process") || message.contains("While lock file")) {
       return new MillraceException(
           ErrorCode.HOME_IN_USE,

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Forbids the calls in [BannedCalls]. Also forbids to format fractions, grouped numbers and dates
-/// without a fixed locale. A comment `// house: …` with a reason excuses a line.
+/// without a fixed locale. A comment `// NOLINT: …` with a reason excuses a line.
 final class CallRule implements JavaRule {
   private static final Pattern BY_LOCALE =
       Pattern.compile("%[-#+ 0,(\\d.$]*[eEfgGaAtT]|%[-#+ 0(\\d$]*,");

@@ -28,7 +28,7 @@ final class JavaSource {
   private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
   private static final Pattern GROUP =
       Pattern.compile("^(core|store|jobs|services|frontends|process|testing)/");
-  private static final Pattern EXCUSE = Pattern.compile("// house: \\S.{9,}");
+  private static final Pattern EXCUSE = Pattern.compile("// NOLINT: \\S.{9,}");
 
   private final String path;
   private final String module;
@@ -134,8 +134,8 @@ final class JavaSource {
     return new Violation(path, line(tree), what, instead);
   }
 
-  /// True when this line or the line before has a comment `// house: ` with the reason why the rule
-  /// would make the code worse.
+  /// True when this line or the line before has a comment `// NOLINT: ` with the reason why the
+  /// rule would make the code worse.
   boolean isExcused(int line) {
     return EXCUSE.matcher(lineText(line)).find() || EXCUSE.matcher(lineText(line - 1)).find();
   }

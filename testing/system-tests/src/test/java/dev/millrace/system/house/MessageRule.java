@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Forbids decisions by the text of a failure, which the next release may reword and the locale may
 /// translate. It follows the text through the local variables and the methods of one file. A
-/// comment `// house: …` with a reason excuses a comparison, or all that use one variable.
+/// comment `// NOLINT: …` with a reason excuses a comparison, or all that use one variable.
 final class MessageRule implements JavaRule {
   private static final Set<String> SOURCES =
       Set.of("getMessage", "getLocalizedMessage", "getReason", "message");

@@ -224,9 +224,9 @@ final class TidyRulesTest {
   @Test
   void anExcuseHasAReason() {
     String call = "class A { void m() {\n%s\nSystem.nanoTime();\n} }";
-    String excused = call.formatted("// house: the agent that calls this has no clock");
+    String excused = call.formatted("// NOLINT: the agent that calls this has no clock");
     assertThat(found(new CallRule(), MAIN, excused)).isEmpty();
-    assertThat(found(new CallRule(), MAIN, call.formatted("// house: ok"))).hasSize(1);
+    assertThat(found(new CallRule(), MAIN, call.formatted("// NOLINT: ok"))).hasSize(1);
     assertThat(found(new CallRule(), MAIN, call.formatted("// because"))).hasSize(1);
   }
 
@@ -336,7 +336,7 @@ final class TidyRulesTest {
         "class A { boolean f() { " + body + " } String why(E e) { return e.getReason(); } }";
     assertThat(found(new MessageRule(), MAIN, sample)).hasSize(1);
     assertThat(found(new MessageRule(), TEST, sample)).isEmpty();
-    assertThat(found(new MessageRule(), MAIN, "// house: the library has no code\n" + sample))
+    assertThat(found(new MessageRule(), MAIN, "// NOLINT: the library has no code\n" + sample))
         .isEmpty();
   }
 

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Forbids a timer that `Duties` does not know: a pause in a loop without a counter, in a file that
-/// starts threads. [BannedCalls] has the timers of the JDK. A comment `// house: …` with a reason
+/// starts threads. [BannedCalls] has the timers of the JDK. A comment `// NOLINT: …` with a reason
 /// excuses a pause.
 final class TimerRule implements JavaRule {
   private static final Pattern STARTS_THREADS =

@@ -6,7 +6,7 @@ import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
 import dev.millrace.testkit.Checkout;
 import java.io.IOException;
-import java.lang.reflect.RecordComponent; // house: a new option must be noticed
+import java.lang.reflect.RecordComponent; // NOLINT: a new option must be noticed
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
