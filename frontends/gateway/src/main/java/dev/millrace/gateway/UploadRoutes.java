@@ -40,7 +40,7 @@ final class UploadRoutes {
   private static final List<String> PROGRESS_HEADERS =
       List.of("Upload-Offset", "Upload-Expires", ApiNames.VERSION);
   private static final String CUTOFF = "Millrace-Cutoff";
-  private static final String OFFSET = "The position of the first byte of the body";
+  private static final String OFFSET_DESCRIPTION = "The position of the first byte of the body";
 
   private static final ResponseSchema STATE =
       ResponseSchema.of(200, "The headers describe the upload's state")
@@ -73,7 +73,7 @@ final class UploadRoutes {
               .responds(STATE)
               .handledBy(withTusHandling((routes, _, id) -> routes.status(id))),
           tus("append-upload", "PATCH /uploads/{id}", "Appends data to an upload")
-              .requiredHeader("Upload-Offset", long.class, OFFSET)
+              .requiredHeader("Upload-Offset", long.class, OFFSET_DESCRIPTION)
               .takes(Body.bytes(BYTES_TYPE))
               .responds(ResponseSchema.of(NO_CONTENT, "Done").withHeaders(PROGRESS_HEADERS))
               .handledBy(withTusHandling(UploadRoutes::append)),
@@ -85,7 +85,7 @@ final class UploadRoutes {
                   "POST /uploads/{id}",
                   "Acts as PATCH, DELETE or HEAD, for clients that can't send those methods")
               .requiredHeader("X-HTTP-Method-Override", String.class, "PATCH, DELETE or HEAD")
-              .header("Upload-Offset", long.class, OFFSET)
+              .header("Upload-Offset", long.class, OFFSET_DESCRIPTION)
               .takes(Body.bytes(BYTES_TYPE))
               .responds(STATE)
               .responds(ResponseSchema.of(NO_CONTENT, "Done").withHeaders(PROGRESS_HEADERS))

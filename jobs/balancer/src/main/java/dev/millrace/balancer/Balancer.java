@@ -368,12 +368,12 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
             ? partial.find(admitted, layout -> live.cutter(id, admitted, layout).cut())
             : Optional.empty();
     // The key under which later jobs can reuse this result. Volunteers' results are never reused.
-    Optional<Sha256> record =
+    Optional<Sha256> reuseKey =
         request.options().volunteers().wanted() || request.reuse() == JobRequest.Reuse.APART
             ? Optional.empty()
             : Optional.of(valid.resultKey());
     Provenance provenance =
-        Provenance.of(valid.digest(), record).withNotLimited(valid.unenforcedLimits());
+        Provenance.of(valid.digest(), reuseKey).withNotLimited(valid.unenforcedLimits());
     var accept =
         new CatalogCommand.AcceptJob(
             id,

@@ -23,9 +23,9 @@ import java.util.Optional;
 /// @param algorithm the JDK's name for the algorithm
 record DigestCall(String algorithm) implements SummaryCall {
   @Override
-  public Optional<Bytes> stateForShiftedInputs(Bytes state, int by) {
+  public Optional<Bytes> stateForShiftedInputs(Bytes state, int indexShift) {
     int segmentBytes = Integer.BYTES + Digests.forAlgorithm(algorithm).getDigestLength();
-    return Optional.of(SegmentStates.withShiftedInputs(state, segmentBytes, by));
+    return Optional.of(SegmentStates.withShiftedInputs(state, segmentBytes, indexShift));
   }
 
   @Override

@@ -29,12 +29,12 @@ record NameRemoval(Catalog catalog, IdSource ids) {
     var versions = new UncheckedVersionLookup(catalog);
     forgetMoves(scopes);
     for (BucketName bucket : scopes.stream().map(KeyScope::bucket).distinct().toList()) {
-      Predicate<ObjectKey> hasNoVersions =
+      Predicate<ObjectKey> isErasedName =
           key ->
               KeyScope.of(bucket, key).withAncestors().stream().anyMatch(scopes::contains)
                   && versions.history(bucket, key).isEmpty();
-      new Feed(catalog, bucket).erase(entry -> hasNoVersions.test(entry.key()));
-      new RuleRecords(new Records(catalog)).forget(bucket, hasNoVersions, ids);
+      new Feed(catalog, bucket).erase(entry -> isErasedName.test(entry.key()));
+      new RuleRecords(new Records(catalog)).forget(bucket, isErasedName, ids);
     }
   }
 

@@ -54,8 +54,8 @@ record TracedJob(
     }
     String folder = outputKey + "/";
     return Optional.ofNullable(wrote(version) ? key.get() : null)
-        .filter(first -> first.startsWith(folder))
-        .map(first -> first.substring(folder.length()))
+        .filter(originalKey -> originalKey.startsWith(folder))
+        .map(originalKey -> originalKey.substring(folder.length()))
         .flatMap(path -> EachNames.outputOf(path, outputs.keySet(), !outputs.containsKey(path)))
         .map(outputs::get);
   }

@@ -44,15 +44,15 @@ final class ChunkSender {
   ///   copies are freed now, or later by the garbage collector
   Extent send(SizedChunk sized) {
     int plainBytes = sized.position().plainBytes();
-    ChunkWriteRetries write = new ChunkWriteRetries(plainBytes);
+    ChunkWriteRetries retries = new ChunkWriteRetries(plainBytes);
     while (true) {
       // Avoid slow nodes only while no node has failed. The leader avoids either all the listed
       // nodes or none. If the list contained both slow and failed nodes, the leader might be unable
       // to avoid them all, and choose a failed node again.
       Set<NodeId> avoid =
-          write.nodesToAvoid().isEmpty() && plainBytes > ReplicaWriter.MAX_DIRECT_BYTES
+          retries.nodesToAvoid().isEmpty() && plainBytes > ReplicaWriter.MAX_DIRECT_BYTES
               ? replicaWriter.latencies().slowMembers(Clock.system().nanoTime())
-              : write.nodesToAvoid();
+              : retries.nodesToAvoid();
       ChunkAllocator.Placement placement = allocator.placement(sized.position(), avoid);
       ChunkCipher cipher = new ChunkCipher(sized.dataKey(), placement.id(), plainBytes);
       int encryptedBytes = EncryptedChunk.encryptedLength(plainBytes);
@@ -64,13 +64,13 @@ final class ChunkSender {
               cipher);
       List<MemberFailure> failures =
           sized.position().sole()
-              ? replicaWriter.putSingleChunkFile(placement.volume(), chunk, write.timeoutNanos())
-              : replicaWriter.put(placement.volume(), chunk, write.timeoutNanos());
+              ? replicaWriter.putSingleChunkFile(placement.volume(), chunk, retries.timeoutNanos())
+              : replicaWriter.put(placement.volume(), chunk, retries.timeoutNanos());
       if (failures.isEmpty()) {
         return new Extent(placement.id(), plainBytes);
       }
       abandonAttempt(placement, failures);
-      Waits.pause("write", write.recordFailures(Clock.system().paced().nanoTime(), failures));
+      Waits.pause("write", retries.recordFailures(Clock.system().paced().nanoTime(), failures));
       // Restore the plaintext, because the next attempt encrypts it under a new chunk id.
       cipher.decryptInPlace(chunk.awaitEncrypted().buffer());
     }

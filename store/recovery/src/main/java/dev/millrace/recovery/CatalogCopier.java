@@ -245,8 +245,8 @@ public final class CatalogCopier {
   /// contain the erased files' metadata. Old copies are deleted only after a checkpoint, so one is
   /// taken each day until they are gone.
   private boolean needsCheckpointAfterErasure() {
-    List<Listed> lists = new ErasedListFile(catalog, content, ids).versions();
-    if (lists.isEmpty()) {
+    List<Listed> erasedLists = new ErasedListFile(catalog, content, ids).versions();
+    if (erasedLists.isEmpty()) {
       return false;
     }
     var lineagePrefixes =
@@ -259,7 +259,7 @@ public final class CatalogCopier {
             .summaryStatistics();
     // Assume that the erasure ended an hour after the list of erased files was written, because the
     // list is written before the files are destroyed.
-    long endedMillis = lists.getFirst().createdMillis() + Duration.ofHours(1).toMillis();
+    long endedMillis = erasedLists.getFirst().createdMillis() + Duration.ofHours(1).toMillis();
     return checkpointTimes.getMin() <= endedMillis
         && clock.currentMillis() - checkpointTimes.getMax() >= Duration.ofDays(1).toMillis();
   }

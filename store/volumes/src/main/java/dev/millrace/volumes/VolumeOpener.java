@@ -65,9 +65,9 @@ final class VolumeOpener {
   /// @return whether the index should be saved at once
   @GuardedBy("volume.lock")
   private boolean build(boolean withIndex) throws IOException {
-    Damage epoch = volume.admission().load();
-    if (epoch != null) {
-      damage.add(epoch);
+    Damage epochFileDamage = volume.admission().load();
+    if (epochFileDamage != null) {
+      damage.add(epochFileDamage);
     }
     List<String> names = volume.context.io().list(volume.folder);
     findSegments(names);

@@ -14,7 +14,7 @@ final class HeartbeatChannel {
   private final InetSocketAddress address;
   private final Mac key;
   private long sentCount;
-  private long lastReceived;
+  private long lastReceivedSequence;
 
   /// The sequence number of the latest heartbeat that a master should echo. The next field is the
   /// time at which it was sent.
@@ -42,11 +42,11 @@ final class HeartbeatChannel {
   }
 
   /// Allocates the sequence number of the next outgoing heartbeat.
-  long nextSequenceNumber(long now) {
+  long nextSequenceNumber(long nowNanos) {
     sentCount++;
     if (HeartbeatService.wantsEcho(sentCount)) {
       echoedHeartbeat = sentCount;
-      echoedHeartbeatNanos = now;
+      echoedHeartbeatNanos = nowNanos;
     }
     return sentCount;
   }
@@ -55,14 +55,14 @@ final class HeartbeatChannel {
   /// so are those overtaken by newer ones, which contain nothing new.
   ///
   /// @return null if the datagram is rejected
-  HeartbeatCodec.@Nullable Signed accept(byte[] datagram, long now) {
+  HeartbeatCodec.@Nullable Signed accept(byte[] datagram, long nowNanos) {
     HeartbeatCodec.Signed signed = HeartbeatCodec.read(datagram, key);
-    if (signed == null || signed.sequence() <= lastReceived) {
+    if (signed == null || signed.sequence() <= lastReceivedSequence) {
       return null;
     }
-    lastReceived = signed.sequence();
+    lastReceivedSequence = signed.sequence();
     if (signed.beat() instanceof Heartbeat.Echo echo && echo.answered() == echoedHeartbeat) {
-      roundTripMicros = Math.clamp((now - echoedHeartbeatNanos) / 1000, 1, Integer.MAX_VALUE);
+      roundTripMicros = Math.clamp((nowNanos - echoedHeartbeatNanos) / 1000, 1, Integer.MAX_VALUE);
     }
     return signed;
   }

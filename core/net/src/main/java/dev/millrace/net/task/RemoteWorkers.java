@@ -29,8 +29,8 @@ public final class RemoteWorkers implements Workers, Registration {
   private final HostConnection.Shared shared;
   private final Map<NodeId, HostConnection> connections = new ConcurrentHashMap<>();
   private final Semaphore mapChanges = new Semaphore(0);
-  private final Registration following;
-  private final Thread follower;
+  private final Registration mapSubscription;
+  private final Thread mapFollowerThread;
 
   /// Starts polling the hosts for their workers and attempts. From then on, the hosts reject
   /// earlier balancers.
@@ -41,9 +41,9 @@ public final class RemoteWorkers implements Workers, Registration {
     this.shared =
         new HostConnection.Shared(
             view, transport, keys, new WorkerListeners(), epoch, new AtomicLong(), clock);
-    this.following = view.onChange(mapChanges::release);
+    this.mapSubscription = view.onChange(mapChanges::release);
     followMap();
-    this.follower = Thread.ofVirtual().name("millrace-workers").start(this::follow);
+    this.mapFollowerThread = Thread.ofVirtual().name("millrace-workers").start(this::follow);
   }
 
   private void follow() {
@@ -108,9 +108,9 @@ public final class RemoteWorkers implements Workers, Registration {
   /// Ends the connections. It cancels nothing, so that the next balancer can adopt the attempts.
   @Override
   public void close() {
-    following.close();
-    follower.interrupt();
-    Waits.uninterrupted(follower::join);
+    mapSubscription.close();
+    mapFollowerThread.interrupt();
+    Waits.uninterrupted(mapFollowerThread::join);
     connections.values().forEach(HostConnection::close);
     shared.transport().keepConnected(List.of());
   }

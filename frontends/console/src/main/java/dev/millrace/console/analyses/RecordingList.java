@@ -62,7 +62,7 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
       keys = rowKeys(folder, after, end, stored, analyses);
       byContent = findByContent(millrace, folder, keys.entries());
     }
-    Map<String, Analysis> byRecording =
+    Map<String, Analysis> byRecordingAccess =
         findThroughRecordingAccess(millrace, folder, keys.entries(), byContent);
     List<RecordingRow> rows = new ArrayList<>();
     for (String key : keys.entries()) {
@@ -71,12 +71,12 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
       // analysis that is listed under its key.
       Optional<Analysis> analysis =
           Optional.ofNullable(
-              (exists ? byContent : analyses).getOrDefault(key, byRecording.get(key)));
+              (exists ? byContent : analyses).getOrDefault(key, byRecordingAccess.get(key)));
       // A file with this key was analysed, but no analysis matches what is stored there. So the
       // file has either changed or been deleted.
       boolean outdated =
           !byContent.containsKey(key)
-              && !byRecording.containsKey(key)
+              && !byRecordingAccess.containsKey(key)
               && Stream.ofNullable(analyses.get(key))
                   .anyMatch(one -> one.inputs().getFirst().key().value().equals(key));
       String note =
@@ -87,7 +87,7 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
           new RecordingRow(
               ObjectRef.current(folder.bucket(), new ObjectKey(key)),
               analysis,
-              byRecording.containsKey(key),
+              byRecordingAccess.containsKey(key),
               Optional.empty(),
               outdated ? note : ""));
     }

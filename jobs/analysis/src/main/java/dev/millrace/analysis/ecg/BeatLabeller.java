@@ -124,7 +124,7 @@ final class BeatLabeller {
         Qrs beat = beats.get(i);
         Beat.Kind kind = classifier.kind(i);
         BeatLabel label = label(i, kind);
-        boolean normal =
+        boolean normalInterval =
             label == BeatLabel.NORMAL
                 && previousLabel == BeatLabel.NORMAL
                 && intervals[i] > 0
@@ -141,7 +141,7 @@ final class BeatLabeller {
                 beat.lead(),
                 intervals[i],
                 label,
-                normal,
+                normalInterval,
                 fast,
                 classifier.isFibrillating(i),
                 classifier.isUndecided(i),

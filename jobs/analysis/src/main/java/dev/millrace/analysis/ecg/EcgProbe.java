@@ -9,8 +9,8 @@ import java.util.List;
 /// Recognizes an ECG from its samples, for a channel whose name is uninformative.
 public final class EcgProbe {
   private static final int MIN_BEATS = 3;
-  private static final double LOWEST_RATE = 30;
-  private static final double HIGHEST_RATE = 170;
+  private static final double MIN_BEATS_PER_MINUTE = 30;
+  private static final double MAX_BEATS_PER_MINUTE = 170;
   private static final double MIN_CLEAR_BEAT_SHARE = 0.6;
   private static final double PEAK_SECONDS = 0.06;
 
@@ -40,8 +40,8 @@ public final class EcgProbe {
             .filter(beat -> isPeak(samples, hertz, beat.seconds()))
             .count();
     return clearBeats >= Math.max(MIN_BEATS, MIN_CLEAR_BEAT_SHARE * beats.size())
-        && beats.size() >= LOWEST_RATE * minutes
-        && beats.size() <= HIGHEST_RATE * minutes;
+        && beats.size() >= MIN_BEATS_PER_MINUTE * minutes
+        && beats.size() <= MAX_BEATS_PER_MINUTE * minutes;
   }
 
   /// Whether the signal returns to its baseline after a beat, which distinguishes a peak from a

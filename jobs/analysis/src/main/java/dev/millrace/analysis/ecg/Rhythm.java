@@ -15,7 +15,7 @@ final class Rhythm {
 
   private final HeartRateVariability regularVariability = new HeartRateVariability();
   private final HeartRateVariability overallVariability = new HeartRateVariability();
-  private final DoubleSummaryStatistics millis = new DoubleSummaryStatistics();
+  private final DoubleSummaryStatistics rrMillis = new DoubleSummaryStatistics();
   private final Map<Beat.Kind, Long> kinds = new EnumMap<>(Beat.Kind.class);
   private long beats;
   private long normalBeats;
@@ -41,7 +41,7 @@ final class Rhythm {
     }
     kinds.merge(beat.rhythm(), 1L, Long::sum);
     if (!Double.isNaN(beat.intervalSeconds())) {
-      millis.accept(1000 * beat.intervalSeconds());
+      rrMillis.accept(1000 * beat.intervalSeconds());
     }
     addTo(overallVariability, beat, beat.normalInterval());
     addTo(regularVariability, beat, beat.normalInterval() && beat.rhythm() == Beat.Kind.REGULAR);
@@ -75,12 +75,12 @@ final class Rhythm {
 
   /// The statistics of all RR intervals, in milliseconds.
   DoubleSummaryStatistics intervalMillis() {
-    return millis;
+    return rrMillis;
   }
 
   /// The mean heart rate in beats per minute, or NaN.
   double meanRate() {
-    return 60_000.0 * millis.getCount() / millis.getSum();
+    return 60_000.0 * rrMillis.getCount() / rrMillis.getSum();
   }
 
   /// The share of the beats that have this rhythm.
@@ -98,7 +98,7 @@ final class Rhythm {
 
   /// The fraction of the RR intervals that were excluded from the heart rate variability.
   double leftOutShare() {
-    long intervals = millis.getCount();
+    long intervals = rrMillis.getCount();
     return (double) (intervals - variability().nnIntervals()) / Math.max(1, intervals);
   }
 }

@@ -102,16 +102,16 @@ final class TachycardiaRuns {
   /// @param suddenEnds whether to mark all such runs. If false, a run is marked only if it ends
   ///   gradually, or if it is a long paroxysmal run that lasts until a gap or the end of the
   ///   series.
-  private void findRuns(boolean suddenEnds) {
+  private void findRuns(boolean markAll) {
     double[] baseline = new double[BASELINE_BEATS];
     Arrays.fill(baseline, Medians.of(intervals, 0, MAX_BEATS));
-    int taken = 0;
+    int baselineUpdates = 0;
     int start = 1;
     while (start < intervals.length) {
       boolean sudden = !(intervals[start - 1] < SUDDEN_CHANGE_RATIO * intervals[start]);
       int end = sudden ? findEndOfRun(start, Medians.of(baseline)) : start;
       if (end > start) {
-        if (suddenEnds
+        if (markAll
             || ((end == intervals.length || Double.isNaN(intervals[end]))
                 && end - start > MAX_RAMP_BEATS
                 && isParoxysmal(start, Medians.of(baseline)))
@@ -121,7 +121,8 @@ final class TachycardiaRuns {
         }
       } else {
         // Use the mean of two intervals, which an early beat and its pause don't change.
-        baseline[taken++ % BASELINE_BEATS] = (intervals[start - 1] + intervals[start]) / 2;
+        baseline[baselineUpdates++ % BASELINE_BEATS] =
+            (intervals[start - 1] + intervals[start]) / 2;
       }
       start = end + 1;
     }

@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnings) {
   private static final int PROBE_SECONDS = 20;
   private static final int MAX_PROBE_SAMPLES = 100_000;
-  private static final int MAX_PROBED = 12;
+  private static final int MAX_PROBED_COLUMNS = 12;
   private static final int MIN_BEATS = 8;
 
   /// Matches a cell that could be a beat's annotation: a code of up to three characters, such as
@@ -154,7 +154,7 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
                         .orElse("")
                         .endsWith("v")
                     || numeric.size() == 1)
-            .limit(MAX_PROBED)
+            .limit(MAX_PROBED_COLUMNS)
             .toList();
     if (leads.isEmpty() && template.lead().isEmpty()) {
       leads =
@@ -233,7 +233,7 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
             .filter(i -> values[i] > 0 && timing.micros().get(i) != DateText.NONE)
             .toArray();
     Set<Long> steps = new HashSet<>();
-    double intervals = 0;
+    double intervalSumMicros = 0;
     double elapsedMicros = 0;
     int exactMatches = 0;
     for (int i = 1; i < rows.length; i++) {
@@ -242,7 +242,7 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
       exactMatches += Math.abs(step - interval) <= 2000 ? 1 : 0;
       if (step >= 0 && step < 5e6) {
         steps.add(step);
-        intervals += interval;
+        intervalSumMicros += interval;
         elapsedMicros += step;
       }
     }
@@ -252,7 +252,7 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
         || (namedAsIntervals
             && (steps.size() > 1
                 || scan.sample().cells(column).anyMatch(cell -> Field.numbers(cell).size() > 1))
-            && Math.abs(intervals - elapsedMicros) < 0.1 * elapsedMicros)) {
+            && Math.abs(intervalSumMicros - elapsedMicros) < 0.1 * elapsedMicros)) {
       return true;
     }
     if (namedAsIntervals) {

@@ -42,26 +42,26 @@ final class PacingSpikes {
       return false;
     }
     int peak = from;
-    double height = 0;
+    double peakBend = 0;
     double sum = 0;
     for (int i = from; i <= to; i++) {
       double bend = bend(samples.samples, i, halfWidth);
       sum += bend;
-      if (bend > height) {
-        height = bend;
+      if (bend > peakBend) {
+        peakBend = bend;
         peak = i;
       }
     }
-    if (height <= TIMES_NOISE * sum / (to - from + 1)
+    if (peakBend <= TIMES_NOISE * sum / (to - from + 1)
         || !isImpulse(samples.samples, peak, halfWidth)) {
       return false;
     }
     for (int i = peak + 4 * halfWidth; i <= end; i++) {
-      if (height < TIMES_BEAT * bend(samples.samples, i, halfWidth)) {
+      if (peakBend < TIMES_BEAT * bend(samples.samples, i, halfWidth)) {
         return false;
       }
     }
-    return height
+    return peakBend
         > SHARE_OF_BEAT * samples.peakToPeak(seconds - BEAT_SECONDS, seconds + BEAT_SECONDS);
   }
 

@@ -102,8 +102,8 @@ final class Shape {
   /// Returns 0 for equal waves, and about 1.4 for unrelated ones. The size counts less than the
   /// form, because breathing and posture change it.
   double distance(Shape other) {
-    double sizes = size == other.size ? 0 : (size - other.size) / (size + other.size);
-    return Math.sqrt(Math.max(0, 2 - 2 * correlation(other)) + 2 * sizes * sizes);
+    double sizeDifference = size == other.size ? 0 : (size - other.size) / (size + other.size);
+    return Math.sqrt(Math.max(0, 2 - 2 * correlation(other)) + 2 * sizeDifference * sizeDifference);
   }
 
   /// Returns the smallest `distance` between this shape and any shape in `samples` that is centred

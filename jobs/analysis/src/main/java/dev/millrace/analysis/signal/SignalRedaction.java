@@ -17,10 +17,10 @@ import java.util.stream.LongStream;
 /// sizes are unchanged.
 public final class SignalRedaction {
   /// The offsets of the `patient` and `recording` fields in an EDF header.
-  private static final int IDENTITY_FROM = 8;
+  private static final int PATIENT_FROM = 8;
 
   private static final int RECORDING_FROM = 88;
-  private static final int IDENTITY_TO = 168;
+  private static final int RECORDING_TO = 168;
   private static final int ONSET_BYTES = 64;
   private static final Pattern START_DATE = Pattern.compile("Startdate (?:X|\\d\\d-\\w{3}-\\d{4})");
 
@@ -100,11 +100,11 @@ public final class SignalRedaction {
     public int read(long position, byte[] target, int offset, int length) {
       int count = file.read(position, target, offset, length);
       var read = new Span(position, ByteBuffer.wrap(target, offset, count).slice());
-      read.blank(IDENTITY_FROM, RECORDING_FROM, ' ');
-      if (position < IDENTITY_TO) {
+      read.blank(PATIENT_FROM, RECORDING_FROM, ' ');
+      if (position < RECORDING_TO) {
         read.blank(
-            RECORDING_FROM + preservedPrefixLength(START_DATE, read, RECORDING_FROM, IDENTITY_TO),
-            IDENTITY_TO,
+            RECORDING_FROM + preservedPrefixLength(START_DATE, read, RECORDING_FROM, RECORDING_TO),
+            RECORDING_TO,
             ' ');
       }
       long step = header.recordBytes();

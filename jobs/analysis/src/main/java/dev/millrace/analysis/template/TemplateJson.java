@@ -89,7 +89,7 @@ public final class TemplateJson {
   /// alias from all other columns. Another column that is itself called `name` is dropped. If
   /// `sign` is `none`, the file's column is read as a plain number.
   private static List<Column> withMeaning(Template template, String name, String sign) {
-    String folded = Column.normalizeName(name);
+    String normalizedName = Column.normalizeName(name);
     Optional<Column> found =
         template.findByNameOrAlias(sign).or(() -> OptionalSigns.findByName(sign));
     Optional<String> targetColumnName =
@@ -104,11 +104,11 @@ public final class TemplateJson {
     for (Column column : Stream.concat(template.columns().stream(), added).toList()) {
       if (targetColumnName.equals(Optional.of(column.name()))) {
         columns.add(column.withAlias(name));
-      } else if (!Column.normalizeName(column.name()).equals(folded)) {
+      } else if (!Column.normalizeName(column.name()).equals(normalizedName)) {
         columns.add(
             column.withAliasesAndType(
                 column.aliases().stream()
-                    .filter(alias -> !Column.normalizeName(alias).equals(folded))
+                    .filter(alias -> !Column.normalizeName(alias).equals(normalizedName))
                     .toList(),
                 column.type()));
       }

@@ -379,9 +379,9 @@ final class SignSeries {
   /// that. Otherwise it is recorded when a value was missing, or when the values are more than
   /// `GAP_INTERVALS` usual intervals apart.
   private void endGap(long toMicros) throws IOException {
-    boolean absent = missingSinceMicros != NONE;
+    boolean hasMissingValues = missingSinceMicros != NONE;
     long due = lastValueMicros == NONE ? toMicros : lastValueMicros + intervalMicros;
-    long from = absent ? Math.min(missingSinceMicros, due) : due;
+    long from = hasMissingValues ? Math.min(missingSinceMicros, due) : due;
     long distance = toMicros - (lastValueMicros == NONE ? from : lastValueMicros);
     boolean dropped = droppedInGap;
     missingSinceMicros = NONE;
@@ -389,13 +389,13 @@ final class SignSeries {
     boolean gap =
         tables.gapSeconds().isPresent()
             ? distance > tables.gapSeconds().get() * 1e6
-            : absent || distance > GAP_INTERVALS * intervalMicros;
+            : hasMissingValues || distance > GAP_INTERVALS * intervalMicros;
     if (!gap) {
       return;
     }
     // If `gapSeconds` is shorter than the usual interval, a gap can end before the next value was
     // even due. Such a gap is measured from the last value instead.
-    from = from >= toMicros && !absent ? lastValueMicros : from;
+    from = from >= toMicros && !hasMissingValues ? lastValueMicros : from;
     if (from >= toMicros) {
       return;
     }

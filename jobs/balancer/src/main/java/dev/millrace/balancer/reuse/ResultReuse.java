@@ -120,10 +120,10 @@ public final class ResultReuse {
             catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
                 && store.hasAllCopies(version.stored().content(), target.policy());
         case RecordedResult.Many many -> {
-          BucketName first =
+          BucketName origin =
               catalog.query(new CatalogQuery.GetJob(recorded.job())).spec().outputBucket();
           yield !target.fullWrites()
-              && catalog.query(new CatalogQuery.GetBucket(first)).policy().equals(target.policy())
+              && catalog.query(new CatalogQuery.GetBucket(origin)).policy().equals(target.policy())
               && !hasLostFile(many);
         }
       };
@@ -142,7 +142,7 @@ public final class ResultReuse {
     if (!losses.anyMayBeLost()) {
       return false;
     }
-    Set<VersionId> left = new HashSet<>(result.versions());
+    Set<VersionId> unseen = new HashSet<>(result.versions());
     for (Bucket bucket : CatalogQuery.ListBuckets.all(catalog::query).toList()) {
       Optional<ListRequest> next =
           Optional.of(
@@ -153,10 +153,10 @@ public final class ResultReuse {
                   true,
                   Optional.empty(),
                   Limits.PAGE_ENTRIES));
-      while (next.isPresent() && !left.isEmpty()) {
+      while (next.isPresent() && !unseen.isEmpty()) {
         ListPage page = catalog.query(new CatalogQuery.ListObjects(next.get()));
         for (Listed file : page.entries()) {
-          if (left.remove(file.version()) && losses.anyLostIn(file.in(bucket.name()), catalog)) {
+          if (unseen.remove(file.version()) && losses.anyLostIn(file.in(bucket.name()), catalog)) {
             return true;
           }
         }

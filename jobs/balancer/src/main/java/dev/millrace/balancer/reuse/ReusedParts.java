@@ -135,26 +135,26 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
     List<TaskResult> results = new ArrayList<>();
     List<Piece> remainingPieces = new ArrayList<>();
     long inputBytes = 0;
-    int at = 0; // the first input that has no tasks yet
+    int gapStart = 0; // the first input that has no tasks yet
     for (int input = 0; input < newInputs.size(); ) {
       Optional<Group> group = match(groupsByFirstInput, earlierInputs, newInputs, input, layout);
       if (group.isEmpty()) {
         input++;
         continue;
       }
-      addGap(remainingPieces, results.size(), layout, at, input, cut);
+      addGap(remainingPieces, results.size(), layout, gapStart, input, cut);
       int task = results.size() + remainingPieces.size();
       for (TaskResult result : move(group.get(), earlierResult, task, input, layout, call)) {
         results.add(result);
         inputBytes += result.inputBytes();
       }
       input += group.get().parts().inputs();
-      at = input;
+      gapStart = input;
     }
     if (results.isEmpty()) {
       return NOTHING;
     }
-    addGap(remainingPieces, results.size(), layout, at, newInputs.size(), cut);
+    addGap(remainingPieces, results.size(), layout, gapStart, newInputs.size(), cut);
     return new ReusedParts(results, remainingPieces, inputBytes);
   }
 

@@ -34,8 +34,8 @@ final class LineEnds {
   /// bit of the first byte that matches, counting from the lowest byte, and any higher bits are
   /// meaningless. Returns 0 if no byte matches.
   long terminatorMask(long eight) {
-    long zeroAtEnd = eight ^ pattern;
-    return (zeroAtEnd - LOW_BITS) & ~zeroAtEnd & HIGH_BITS;
+    long zeroed = eight ^ pattern;
+    return (zeroed - LOW_BITS) & ~zeroed & HIGH_BITS;
   }
 
   /// Returns the index of the first terminator at or after `from`. There must be one.

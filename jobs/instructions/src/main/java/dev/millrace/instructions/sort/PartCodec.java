@@ -33,8 +33,8 @@ final class PartCodec {
 
   private static final byte PLAIN = 1;
   private static final byte COUNTED = 2;
-  private static final int PART_BYTES = 20;
-  private static final int PREFIX_BYTES = 3;
+  private static final int PART_HEADER_BYTES = 20;
+  private static final int PREFIX_HEADER_BYTES = 3;
 
   private PartCodec() {}
 
@@ -75,7 +75,7 @@ final class PartCodec {
   private static int size(List<SortedPart> parts, boolean counted) {
     long size = 1;
     for (SortedPart part : parts) {
-      size += PART_BYTES + (counted ? Long.BYTES * (1L + part.samples().size()) : 0);
+      size += PART_HEADER_BYTES + (counted ? Long.BYTES * (1L + part.samples().size()) : 0);
       LinePrefix before = LinePrefix.NONE;
       for (Sample sample : part.samples()) {
         size += Long.BYTES + size(sample.prefix(), before);
@@ -87,7 +87,7 @@ final class PartCodec {
   }
 
   private static int size(LinePrefix prefix, LinePrefix before) {
-    return PREFIX_BYTES + Long.BYTES * (prefix.length() - prefix.commonWordCount(before));
+    return PREFIX_HEADER_BYTES + Long.BYTES * (prefix.length() - prefix.commonWordCount(before));
   }
 
   private static void put(ByteBuffer buffer, SortedPart part, boolean counted) {

@@ -17,8 +17,8 @@ final class RunWriter implements LineSink {
   private final long sampleBytes;
   private final List<Sample> samples = new ArrayList<>();
   private LinePrefix lastSample = LinePrefix.NONE;
-  private int filled;
-  private long written;
+  private int bufferedBytes;
+  private long writtenBytes;
   private long textBytes;
   private long lines;
   private long nextSample;
@@ -41,16 +41,16 @@ final class RunWriter implements LineSink {
     }
     int length = end - start;
     longest = Math.max(longest, length - 1);
-    if (length > buffer.length - filled) {
+    if (length > buffer.length - bufferedBytes) {
       flush();
     }
     if (length > buffer.length) {
       output.write(bytes, start, length);
     } else {
-      System.arraycopy(bytes, start, buffer, filled, length);
-      filled += length;
+      System.arraycopy(bytes, start, buffer, bufferedBytes, length);
+      bufferedBytes += length;
     }
-    written += length;
+    writtenBytes += length;
     textBytes += counted ? CountedLines.textBytes(bytes, start, end) : length;
     lines++;
   }
@@ -63,9 +63,9 @@ final class RunWriter implements LineSink {
     LinePrefix line = order.prefix(bytes, start, SortedPart.MAX_WORDS);
     int shared = line.commonWordCount(lastSample);
     if (samples.isEmpty()) {
-      samples.add(new Sample(written, line, textBytes));
+      samples.add(new Sample(writtenBytes, line, textBytes));
     } else if (shared < line.length()) {
-      samples.add(new Sample(written, line.first(shared + 1), textBytes));
+      samples.add(new Sample(writtenBytes, line.first(shared + 1), textBytes));
     }
     lastSample = line;
   }
@@ -75,8 +75,8 @@ final class RunWriter implements LineSink {
   }
 
   private void flush() throws IOException {
-    output.write(buffer, 0, filled);
-    filled = 0;
+    output.write(buffer, 0, bufferedBytes);
+    bufferedBytes = 0;
   }
 
   /// Flushes the output, and returns a description of the lines that were written.
@@ -87,10 +87,10 @@ final class RunWriter implements LineSink {
   /// @return empty if no line was written
   Optional<SortedPart> finish(int group, byte[] bytes, int lastStart) throws IOException {
     flush();
-    if (written == 0) {
+    if (writtenBytes == 0) {
       return Optional.empty();
     }
     LinePrefix last = order.prefix(bytes, lastStart, SortedPart.MAX_WORDS);
-    return Optional.of(new SortedPart(group, written, longest, samples, last, textBytes));
+    return Optional.of(new SortedPart(group, writtenBytes, longest, samples, last, textBytes));
   }
 }

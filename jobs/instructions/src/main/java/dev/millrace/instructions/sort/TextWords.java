@@ -19,7 +19,7 @@ final class TextWords {
   private static final int MORE_TEXT_FOLLOWS = 8;
   private static final long COUNT_MASK = 0xff;
 
-  private static final long LOWS = ~LineEnds.HIGH_BITS;
+  private static final long LOW_SEVEN_BITS = ~LineEnds.HIGH_BITS;
   private static final long FROM_A = LineEnds.LOW_BITS * (128 - 'a');
   private static final long AFTER_Z = LineEnds.LOW_BITS * (128 - 'z' - 1);
   private static final int TOP_TO_CASE = 2; // shifts a byte's top bit to the ASCII case bit
@@ -58,7 +58,7 @@ final class TextWords {
 
   /// Converts eight bytes at once. For b < 128, the top bit of `b + (128 - n)` is set when b >= n.
   private static long upperCase(long eight) {
-    long low = eight & LOWS;
+    long low = eight & LOW_SEVEN_BITS;
     long letters = (low + FROM_A) & ~(low + AFTER_Z) & ~eight & LineEnds.HIGH_BITS;
     return eight - (letters >>> TOP_TO_CASE);
   }

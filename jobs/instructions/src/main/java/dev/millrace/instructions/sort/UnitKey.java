@@ -15,14 +15,14 @@ record UnitKey(LineEnds ends, KeyRange range, NumberKey number, boolean fold) im
   /// Added to the unit's rank, so that the word for a negated unit is still positive.
   private static final int UNIT_BIAS = 16;
 
-  private static final int UNIT_BITS = 4;
+  private static final int RANK_SHIFT = 4;
 
   /// Low bits that never occur in the last word of a number, so that the unit word is not mistaken
   /// for a last word.
   private static final long NOT_LAST = 8;
 
   private long unitWord(byte[] bytes, int start) {
-    return (long) (UNIT_BIAS + unit(bytes, start)) << UNIT_BITS | NOT_LAST;
+    return (long) (UNIT_BIAS + unit(bytes, start)) << RANK_SHIFT | NOT_LAST;
   }
 
   /// Returns the rank of the unit: 0 for none, 1 for K, 2 for M and so on. It is negated for a

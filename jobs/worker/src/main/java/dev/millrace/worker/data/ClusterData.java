@@ -258,9 +258,9 @@ public final class ClusterData implements TaskData.Source {
     public void storeLog(TaskLog log) {
       TaskKeys keys = callLeaderWithPermit(KeyCalls.BEGIN_LOG, permit(), Done.DONE);
       LogName name = LogName.of(order);
-      WrappedKey only = keys.dataKeys().keySet().iterator().next();
+      WrappedKey logDataKey = keys.dataKeys().keySet().iterator().next();
       Stored stored =
-          new LogObject(name, keys.permit().version(), only)
+          new LogObject(name, keys.permit().version(), logDataKey)
               .write(output -> transfers.write(output, new Granted(keys)), log.bytes().toArray())
               .withMetadata(log.metadata(order.attempt()));
       callLeaderWithPermit(

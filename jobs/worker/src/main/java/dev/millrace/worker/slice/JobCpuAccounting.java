@@ -54,7 +54,7 @@ final class JobCpuAccounting {
   private final long[] paceNanos = new long[QueueLevels.COUNT];
   private final long[] virtualServedNanos = new long[QueueLevels.COUNT];
   private long virtualPaceNanos;
-  private long settledNanos;
+  private long lastChargeNanos;
   private long accountsCreated;
 
   /// The scheduling order. The level that is furthest behind its target comes first, and the lower
@@ -69,7 +69,7 @@ final class JobCpuAccounting {
 
   JobCpuAccounting(int slots, long now) {
     this.slots = slots;
-    this.settledNanos = now;
+    this.lastChargeNanos = now;
   }
 
   private long paceNanos(int level) {
@@ -78,7 +78,7 @@ final class JobCpuAccounting {
 
   /// The time up to which all accounts are up to date.
   long chargedUntilNanos() {
-    return settledNanos;
+    return lastChargeNanos;
   }
 
   /// Registers a new task of a job, and returns the job's account. The job's earlier usage is
@@ -144,9 +144,9 @@ final class JobCpuAccounting {
   ///
   /// @param contended whether a task was waiting during that time
   void chargeRunningJobs(long now, boolean contended) {
-    long passed = now - settledNanos;
+    long passed = now - lastChargeNanos;
     Check.that(passed >= 0, "time went back by %d ns", -passed);
-    settledNanos = now;
+    lastChargeNanos = now;
     if (passed > 0) {
       for (JobCpuUsage usage : activeJobs.values()) {
         if (usage.running > 0) {

@@ -68,7 +68,7 @@ public final class SnapshotWriter {
   private final Path scratch;
   private final TaskProgress progress;
   private final IndexWriter newIndex;
-  private final Set<Long> usersBuckets = new HashSet<>();
+  private final Set<Long> userBucketIds = new HashSet<>();
   private long versions;
   private long sizeBytes;
   private long newChunks;
@@ -153,7 +153,7 @@ public final class SnapshotWriter {
         };
     var general = new PageWriter(save);
     rows.exportNonVersionRows(row -> {
-      row.bucket().filter(it -> !it.name().system()).ifPresent(it -> usersBuckets.add(it.id()));
+      row.bucket().filter(it -> !it.name().system()).ifPresent(it -> userBucketIds.add(it.id()));
       general.add(save.apply(Blobs.of(row)));
     });
     var files = new PageWriter(save);
@@ -170,10 +170,11 @@ public final class SnapshotWriter {
     List<String> versionPages = files.finish();
     List<String> chunkPages = chunks.finish();
     packs.flush();
-    long missing =
+    long unreadableChunks =
         newChunks == 0 ? 0 : new ChunkCopy(store, progress).run(rows, newChunks, index, newIndex);
     newIndex.flush();
-    var totals = new Snapshot.Totals(versions, sizeBytes, repository.writtenBytes(), missing);
+    var totals =
+        new Snapshot.Totals(versions, sizeBytes, repository.writtenBytes(), unreadableChunks);
     return new Snapshot(
         repository
             .snapshots()
@@ -194,7 +195,7 @@ public final class SnapshotWriter {
 
   /// Adds a file version to the snapshot's totals, unless it is in a system bucket.
   private void count(CatalogRow row) {
-    if (usersBuckets.contains(row.bucketId())) {
+    if (userBucketIds.contains(row.bucketId())) {
       ListingRow listed = ListingRow.read(row.value());
       versions += listed.deleteMarker() ? 0 : 1;
       sizeBytes += listed.sizeBytes();

@@ -56,7 +56,7 @@ final class S3Target implements BackupTarget {
   private volatile Runnable cancellationCheck = () -> {};
 
   @GuardedBy("this")
-  private @Nullable Predicate<ListedVersion> state;
+  private @Nullable Predicate<ListedVersion> cachedVersionFilter;
 
   /// The files whose reads have kept failing for minutes. Further reads of them fail immediately.
   private final Map<String, MillraceException> unreadable = new ConcurrentHashMap<>();
@@ -97,7 +97,7 @@ final class S3Target implements BackupTarget {
     this.folder = present.folder;
     this.locks = present.locks;
     this.asOfMillis = version.modifiedMillis();
-    this.state =
+    this.cachedVersionFilter =
         it ->
             it.key().equals(version.key())
                 ? it.id().equals(version.id())
@@ -107,10 +107,11 @@ final class S3Target implements BackupTarget {
   /// Returns the filter that selects the point in time to show: for each file, the target shows the
   /// newest version that passes it.
   private synchronized Predicate<ListedVersion> versionFilter() {
-    if (state == null) {
-      state = asOfMillis == CURRENT_STATE ? _ -> true : new S3Inventory(folder).asOf(asOfMillis);
+    if (cachedVersionFilter == null) {
+      cachedVersionFilter =
+          asOfMillis == CURRENT_STATE ? _ -> true : new S3Inventory(folder).asOf(asOfMillis);
     }
-    return state;
+    return cachedVersionFilter;
   }
 
   @Override

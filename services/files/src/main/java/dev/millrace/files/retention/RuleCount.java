@@ -76,23 +76,24 @@ final class RuleCount implements Predicate<Entry> {
     Listed listed = entry.listed();
     // A version's download count can only delay its expiry. To save lookups, first compute the
     // expiry without the count, and read the count only if the version would then be due.
-    Optional<Long> end = listed.deleteMarker() ? Optional.empty() : end(entry, Count.NONE);
-    if (hasRequestCounts && end.filter(at -> at <= takesEffectMillis).isPresent()) {
+    Optional<Long> expiry = listed.deleteMarker() ? Optional.empty() : expiry(entry, Count.NONE);
+    if (hasRequestCounts && expiry.filter(at -> at <= takesEffectMillis).isPresent()) {
       String key = RetentionRecords.countKey(bucket, listed.key(), listed.version());
-      end =
-          end(entry, records.get(RetentionRecords.COUNTS, key).map(Row::value).orElse(Count.NONE));
+      expiry =
+          expiry(
+              entry, records.get(RetentionRecords.COUNTS, key).map(Row::value).orElse(Count.NONE));
     }
-    if (end.filter(at -> at <= takesEffectMillis).isPresent()) {
+    if (expiry.filter(at -> at <= takesEffectMillis).isPresent()) {
       due++;
       dueBytes += listed.sizeBytes();
-    } else if (end.isPresent()) {
+    } else if (expiry.isPresent()) {
       expiringLater++;
     }
     versionsSeen++;
     return countedAll();
   }
 
-  private Optional<Long> end(Entry entry, Count count) {
+  private Optional<Long> expiry(Entry entry, Count count) {
     return rule.expiryMillis(
             entry.listed().storedMillis(), entry.replacedMillis(), count.requests(), periodMillis)
         .map(count::effectiveExpiry);

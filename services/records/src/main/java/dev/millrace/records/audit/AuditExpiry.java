@@ -91,11 +91,11 @@ public final class AuditExpiry {
   /// this time, and returns the number of entries deleted. Batch keys sort newest first, so the old
   /// batches are those after the key for that time.
   private long deleteBatches(long beforeMillis) {
-    Optional<String> newer = Optional.of(Audit.keyOf(beforeMillis - 1));
+    Optional<String> afterKey = Optional.of(Audit.keyOf(beforeMillis - 1));
     long count = 0;
     Page<Row<Audit.Batch>> page;
     do {
-      page = records.list(Audit.BATCHES, "", newer, AuditChain.MAX_BATCHES_PER_COMMAND);
+      page = records.list(Audit.BATCHES, "", afterKey, AuditChain.MAX_BATCHES_PER_COMMAND);
       if (!page.entries().isEmpty()) {
         records.change(
             page.entries().stream().map(row -> Audit.BATCHES.delete(row.key())).toList());

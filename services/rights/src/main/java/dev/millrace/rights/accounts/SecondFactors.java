@@ -52,14 +52,14 @@ record SecondFactors(
 
   private SecondFactorConfirmed confirm(Caller caller, AccountOperations.SignIn request) {
     Account account = authenticateWithoutFactor(request.name(), request.password(), caller);
-    SecondFactor shown = signIn.requireCode(account, request.code().orElse(""), caller.address());
+    SecondFactor proven = signIn.requireCode(account, request.code().orElse(""), caller.address());
     List<String> codes =
         Stream.generate(() ->
                 Totp.base32(parts.randomBytes(RECOVERY_CODE_BYTES))
                     .replaceAll("(.{4})(?!$)", "$1-"))
             .limit(RECOVERY_CODES)
             .toList();
-    Account confirmed = change(account, caller, "add-second-factor", shown.confirm(codes));
+    Account confirmed = change(account, caller, "add-second-factor", proven.confirm(codes));
     return new SecondFactorConfirmed(
         codes, signIn.beginSession(confirmed, request.label().orElse(""), caller.address()));
   }

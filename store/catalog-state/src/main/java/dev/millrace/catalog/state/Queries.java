@@ -168,7 +168,7 @@ public final class Queries {
     for (JobId id : rows.reusableJobs(find.kin())) {
       Optional<CatalogQuery.ReusableJob> reusable =
           find.before().isEmpty() || id.compareTo(find.before().get()) < 0
-              ? reusableJobs(id)
+              ? reusableJob(id)
               : Optional.empty();
       if (reusable.isPresent() && !page.add(reusable.get(), sizeBytes(reusable.get()))) {
         return page.full();
@@ -180,7 +180,7 @@ public final class Queries {
   /// Returns a job with the parts of its result that a similar job can reuse, or empty if the
   /// version that holds those parts no longer exists. That version is the job's result, unless
   /// `parts.apart()` specifies a separate one.
-  private Optional<CatalogQuery.ReusableJob> reusableJobs(JobId id) {
+  private Optional<CatalogQuery.ReusableJob> reusableJob(JobId id) {
     Job job = rows.requireJob(id).withoutInputs();
     AnswerParts parts = rows.reusableParts(id).orElseThrow();
     ObjectRef result =

@@ -29,8 +29,9 @@ final class FollowerReads {
 
   private final VoterMembership membership;
   private final MasterPeers masterPeers;
-  private final CoalescedRequest<ReadPoint> points = new CoalescedRequest<>(this::requestReadPoint);
-  private final CoalescedRequest<ReadPoint> quickPoints =
+  private final CoalescedRequest<ReadPoint> readIndexRequests =
+      new CoalescedRequest<>(this::requestReadPoint);
+  private final CoalescedRequest<ReadPoint> quickRequests =
       new CoalescedRequest<>(this::requestReadPointWithState);
   private volatile long backOffUntilNanos = Clock.system().nanoTime();
 
@@ -45,7 +46,10 @@ final class FollowerReads {
   <R> R query(CatalogQuery<R> query, ReadBarrier barrier, Duration timeout) {
     Replica replica = membership.replica().orElseThrow(MasterPeers::notLeader);
     return replica.query(
-        query, barrier, () -> readIndex(replica, points, timeout.multipliedBy(2)), timeout);
+        query,
+        barrier,
+        () -> readIndex(replica, readIndexRequests, timeout.multipliedBy(2)),
+        timeout);
   }
 
   /// Serves a query from this master's replica if that can be done quickly, and otherwise returns
@@ -56,7 +60,7 @@ final class FollowerReads {
     }
     try {
       Replica replica = membership.replica().orElseThrow(MasterPeers::notLeader);
-      LongSupplier readIndex = () -> readIndex(replica, quickPoints, QUICK_TIMEOUT);
+      LongSupplier readIndex = () -> readIndex(replica, quickRequests, QUICK_TIMEOUT);
       return Optional.of(replica.query(query, barrier, readIndex, QUICK_TIMEOUT));
     } catch (MillraceException e) {
       if (e.code().kind() == ErrorCode.Kind.USER || e.code() == ErrorCode.INTERRUPTED) {
@@ -71,8 +75,8 @@ final class FollowerReads {
   }
 
   private static long readIndex(
-      Replica replica, CoalescedRequest<ReadPoint> rounds, Duration timeout) {
-    ReadPoint point = MasterPeers.await("asking the leader", rounds.nextResponse(), timeout);
+      Replica replica, CoalescedRequest<ReadPoint> requests, Duration timeout) {
+    ReadPoint point = MasterPeers.await("asking the leader", requests.nextResponse(), timeout);
     if (!point.replica().equals(replica)) {
       throw MasterPeers.unavailable("the copy of this one is being replaced");
     }

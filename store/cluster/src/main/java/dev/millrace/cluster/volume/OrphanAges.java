@@ -147,11 +147,11 @@ final class OrphanAges {
             .limit(MAX_VOLUMES)
             .toList();
     List<OrphanNote.Entry> entries = new ArrayList<>();
-    int marksLeft = MAX_FINGERPRINTS;
+    int fingerprintsLeft = MAX_FINGERPRINTS;
     for (Map.Entry<VolumeId, UnreferencedChunks> entry : waiting) {
       Set<Long> fingerprints = entry.getValue().chunks().bucketFingerprints();
-      marksLeft -= fingerprints.size();
-      if (marksLeft < 0) {
+      fingerprintsLeft -= fingerprints.size();
+      if (fingerprintsLeft < 0) {
         break;
       }
       Duration age = Duration.ofNanos(Math.max(0, now - entry.getValue().sinceNanos()));
