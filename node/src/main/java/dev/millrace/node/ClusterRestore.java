@@ -43,6 +43,9 @@ final class ClusterRestore {
 
   /// Restores the catalog, and makes this master its only voter. The restored catalog starts a new
   /// lineage, which distinguishes its history from that of the catalog it replaces.
+  ///
+  /// @param upTo the moment whose state to restore, or empty for the newest state
+  /// @param forced whether to continue despite unresponsive nodes and absent disks
   CatalogReport run(Optional<Instant> upTo, boolean forced) {
     Path scratch = home.folder().resolve("catalog.collected");
     FolderTree.remove(scratch);

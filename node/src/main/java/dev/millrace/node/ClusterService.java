@@ -75,6 +75,9 @@ final class ClusterService {
     long startNanos = clock.nanoTime();
     boolean waitingMessageShown = false;
     while (!stopping) {
+      // `node.step` starts the roles that the cluster map assigns to this node, and `awaitOpen`
+      // checks for a session with the leader. `provisioning` creates the root key, buckets and
+      // event targets that environment variables request.
       if (tryStep(node::step, true)
           && node.membership().awaitOpen(Duration.ZERO)
           && tryStep(

@@ -180,6 +180,7 @@ final class DiskSet {
           disks,
           DiskStore.openOrCreate(HomeDisks.createFolder(path), home.node(), options(), ids, clock));
     }
+    // If the disk vanished while it was open, `noteAbsent` closes it, so that it can be reopened.
     disks.noteAbsent(folder);
     return attach(
         disks,
@@ -191,6 +192,9 @@ final class DiskSet {
                         .formatted(folder))));
   }
 
+  /// Puts an opened disk into service while the node is running, and records it in the home. If
+  /// another disk has one of the same volumes, the disk is recorded as absent and the call fails,
+  /// because volumes are merged only at startup.
   private DiskInfo attach(Disks disks, DiskStore store) {
     boolean done = false;
     try {
@@ -221,6 +225,7 @@ final class DiskSet {
           folder,
           "it is not an absent disk of this node: choose one that 'millrace disks' shows as absent");
     }
+    // Close the disk if it is still open, and check that it hasn't come back.
     disks.noteAbsent(folder);
     Optional<DiskStore> reopened = reopen(folder, options());
     if (reopened.isPresent()) {

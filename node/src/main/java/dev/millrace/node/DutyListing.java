@@ -13,8 +13,8 @@ import java.util.Optional;
 final class DutyListing {
   private DutyListing() {}
 
-  /// Lists the duties of all nodes. A node whose duties are unknown is listed as one entry named
-  /// `*`.
+  /// Lists the duties of all nodes. If the current states of a node's duties are unknown, the node
+  /// gets an entry named `*` with the reason, followed by its last known states, if there are any.
   ///
   /// @param running false if no node is running, and a command has opened the data directory
   ///   itself. Healthy duties are then reported as stopped

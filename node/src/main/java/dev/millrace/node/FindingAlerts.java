@@ -24,7 +24,8 @@ final class FindingAlerts {
             new FileAnalyses(catalog), new RuleRecords(new Records(catalog))::findings);
     Set<String> names = channels.stream().map(AlertChannel::name).collect(Collectors.toSet());
     // `name` is the channel to send to. `sender` is a `Predicate`, whose `test` method sends a
-    // notice and returns whether it was delivered.
+    // notice and returns whether it was delivered. The notice's `true` marks it as an alert that
+    // has begun, rather than one that has been resolved.
     return (name, sender) ->
         messages.send(
             name,

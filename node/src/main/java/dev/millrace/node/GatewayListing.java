@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 final class GatewayListing {
   private GatewayListing() {}
 
+  /// @param records holds the public URL and the fingerprint that each gateway has advertised
   /// @param gateways returns the members that have the gateway role now
   static void addTo(Handlers handlers, VolunteerRecords records, Supplier<List<Member>> gateways) {
     handlers.add(

@@ -68,6 +68,8 @@ public final class HomeAccess implements NodeAccess {
         return cluster.get();
       }
     }
+    // `Own` means that this process has opened the home itself. `lockTimeout.told()` is the
+    // callback that shows messages to the user while the command waits.
     return switch (HomeOpener.openOrFindNode(home, lockTimeout)) {
       case Found.Own(Home openedHome) ->
           EmbeddedNode.startInHome(
@@ -77,6 +79,8 @@ public final class HomeAccess implements NodeAccess {
     };
   }
 
+  /// Whether the home has a login, a file that lists a cluster's gateways, or the folder in which
+  /// `millrace local` keeps the nodes of a local cluster.
   @Override
   public boolean leadsToCluster(Path home) {
     return isLoggedIn(home)

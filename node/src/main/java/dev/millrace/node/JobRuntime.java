@@ -57,11 +57,22 @@ final class JobRuntime implements AutoCloseable {
   private final Plugins plugins;
   private final EncryptedScratch scratch;
   private final BubblewrapSandbox sandbox;
+
+  /// Wraps `sandbox`, and refuses to run programs if its isolation level has dropped.
   private final DowngradeGuard guardedSandbox;
+
+  /// Exposes stored files to commands as local paths.
   private final Views views;
+
+  /// Prestarted processes, such as SQL engines, that wait in their sandboxes for a task.
   private final WaitingProcesses waitingProcesses;
+
+  /// Local copies of the scripts and tools that jobs send along with `--ship`.
   private final ShippedFiles shippedFiles;
+
+  /// Unpacked conda environments, venvs and container images.
   private final Environments environments;
+
   private final Closer maintenance = new Closer();
   private volatile Supplier<List<TaskStatus>> tasks = List::of;
 
@@ -146,8 +157,8 @@ final class JobRuntime implements AutoCloseable {
     return (int) tasks.get().stream().filter(it -> it.slot() > 0 && !it.waitsForRoom()).count();
   }
 
-  /// Returns what this node can offer to jobs: its instructions, and the latest report on its
-  /// sandbox.
+  /// Returns what this node can offer to jobs: its instructions (built-in and plug-in programs),
+  /// and the latest report on its sandbox.
   NodeCapabilities capabilities() {
     return new NodeCapabilities(
         plugins.instructions(), () -> sandbox.lastReport().map(guardedSandbox::flagDowngrade));

@@ -28,13 +28,16 @@ final class LoginHome {
   /// @throws MillraceException PRECONDITION_FAILED
   static void prepare(Path folder, LockTimeout lockTimeout, Clock clock) {
     HomeFiles.makePrivateFolder(folder);
+    // The home already has a login, so a new one hides nothing more.
     if (Files.exists(folder.resolve(Login.FILE))) {
       return;
     }
+    // The home belongs to a cluster node, or contains the homes that `millrace local` created.
     if (Files.exists(Home.cluster(folder))
         || Files.exists(folder.resolve(GatewayDiscovery.LOCAL))) {
       throw refusal(folder, "it belongs to a cluster");
     }
+    // A node creates the file `home` when it first uses a folder. Without it, there is no store.
     if (!Files.exists(folder.resolve("home"))) {
       return;
     }

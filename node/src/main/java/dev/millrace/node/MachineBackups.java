@@ -38,6 +38,8 @@ final class MachineBackups implements AutoCloseable {
       NodeConfig config,
       IdSource ids,
       Duties duties) {
+    // A standalone node always uses the newest data format. The empty value after it means that
+    // there is no `VolumeRestorer`, which only the leader of a cluster has.
     this.newMaster =
         () ->
             new LocalBackupMaster(

@@ -99,6 +99,7 @@ final class MachineHealth implements AutoCloseable {
   LedgerReport report(boolean current) {
     DiskThreads.run(losses::save);
     LedgerReport report = storeHealth.addTo(ledger.report(current), current);
+    // If the last FUSE mount failed, warn that jobs copy their inputs to disk unencrypted instead.
     Stream<Problem> fuseProblems =
         DiskThreads.call(mountFailure::read).stream()
             .map(why -> LocalProblems.unencryptedInputs("this machine", why));

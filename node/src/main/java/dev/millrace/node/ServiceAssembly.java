@@ -43,6 +43,7 @@ final class ServiceAssembly {
   ServiceAssembly(Store store, NodeConfig config, IdSource ids, Duties duties) {
     this.duties = duties;
     this.clock = duties.clock();
+    // `OriginCatalog` records who makes each change, for the buckets' change feeds.
     this.store =
         new Store(
             new OriginCatalog(store.catalog(), clock),

@@ -89,6 +89,8 @@ public final class Steps {
     return job;
   }
 
+  /// Waits until the job has ended or `millis` have passed. Asking for a progress revision above
+  /// `Long.MAX_VALUE` means that mere progress doesn't end the wait.
   private JobInfo await(JobId id, long millis) {
     return jobs.await(id, Long.MAX_VALUE, Duration.ofMillis(millis)).job();
   }

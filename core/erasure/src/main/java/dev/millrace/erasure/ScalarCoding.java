@@ -1,7 +1,8 @@
 package dev.millrace.erasure;
 
 /// Multiplies shards by a matrix for erasure coding, one byte at a time. It precomputes a table of
-/// all 256 products for each matrix entry.
+/// all 256 products for each matrix entry. Output shard `r` is the sum, over all columns `c`, of
+/// entry (`r`, `c`) times input shard `c`. The arithmetic is in GF(2⁸), where addition is XOR.
 final class ScalarCoding implements Coding {
   private final byte[][][] products;
 

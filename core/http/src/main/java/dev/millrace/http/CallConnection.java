@@ -61,6 +61,7 @@ final class CallConnection extends AbstractConnection {
         String name = readUntil(' ');
         unreadBytes = Integer.parseInt(readUntil('\n'));
         InputStream body = new RequestBody(new RemainingCallInput(), limits);
+        // `false`: a call may not use the extra permits reserved for clients with few requests.
         if (runner.tryBegin(false)) {
           try {
             send(response(name, body), body);

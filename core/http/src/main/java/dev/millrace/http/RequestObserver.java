@@ -7,5 +7,6 @@ public interface RequestObserver {
   /// Records one response.
   ///
   /// @param status the status that was sent, even if the body wasn't completed
+  /// @param nanos how long the request took to handle
   void onResponse(String method, int status, long sentBytes, long nanos);
 }

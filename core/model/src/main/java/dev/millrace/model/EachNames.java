@@ -80,7 +80,8 @@ public final class EachNames {
   ///
   /// @param path the file's path, relative to the job's output
   /// @param outputs the output paths of all inputs
-  /// @param files whether the program's result consists of files
+  /// @param files whether the program produces a folder of files for each input, rather than a
+  ///   single file
   public static Optional<String> outputOf(String path, Set<String> outputs, boolean files) {
     if (!files) {
       return Optional.of(path).filter(outputs::contains);

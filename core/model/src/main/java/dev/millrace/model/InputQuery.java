@@ -42,8 +42,11 @@ public record InputQuery(String format, boolean summary) {
     return Optional.empty();
   }
 
-  /// Returns the output path for an input, which is the input's path with the result format as its
-  /// extension.
+  /// Returns the output path for an input. It removes a known table extension and any compression
+  /// suffix after it, and appends the result format. For the format `csv`, `a.tsv.gz` gives
+  /// `a.csv`, but `a.log` gives `a.log.csv`.
+  ///
+  /// @param label the input's path
   String output(String label) {
     return label.replaceFirst(
             "(?i)(?<=[^/])\\.(?:[ct]sv|txt|xlsx|jsonl?|ndjson|parquet)(?:\\.gz|\\.zst|\\.bz2)?$",

@@ -15,7 +15,8 @@ import java.util.Optional;
 /// @param output the published version, if the job SUCCEEDED and its result is a single object
 /// @param failure a message of the form `what: why: what to do`, if the job FAILED or was CANCELLED
 /// @param failures the first tasks that failed permanently, up to [#FAILURES]
-/// @param provenance absent for a job from an older release, which did not record it
+/// @param provenance how the result was produced: by which program and nodes, and what was reused.
+///   It is absent for a job from an older release, which did not record it
 /// @param files the published files, if the job SUCCEEDED and its result consists of files. They
 ///   are stored under the spec's output key
 /// @param errorInfo the code and details of `failure`; absent if the job ended before the store was
@@ -160,7 +161,7 @@ public record Job(
         state, endedMillis, failure.map(text -> new ErrorMessage(text, errorInfo)), failedTasks);
   }
 
-  /// Returns a copy that records how much of the work volunteers did.
+  /// Returns a copy that records how much of the work volunteer PCs did.
   public Job with(VolunteerWork work) {
     return with(spec, sessionKey, provenance.map(from -> from.with(work)));
   }

@@ -17,8 +17,8 @@ public sealed interface ObjectVersion permits StoredVersion, DeleteMarker {
   /// its date from the source.
   long createdMillis();
 
-  /// Whether the version was stored while its bucket did not keep versions
-  /// ([BucketSettings.Versioning]).
+  /// Whether this is what S3 calls a *null version*: one that was stored while its bucket's
+  /// versioning was off or suspended ([BucketSettings.Versioning]).
   boolean nullVersion();
 
   /// The origin of the version, if it was imported.

@@ -45,10 +45,12 @@ public record StepResult(int exitStatus, long stdoutBytes, long stderrBytes, Lis
     return summary;
   }
 
+  /// The number of names in a key: 0 for the empty key, 1 for `a` or `a/`, and 2 for `a/b`.
   private static long depth(String key) {
     return key.isEmpty() ? 0 : 1 + parent(key).chars().filter(c -> c == '/').count();
   }
 
+  /// The enclosing folder: `a/` for both `a/b` and `a/b/`, and the empty key for `a`.
   private static String parent(String key) {
     return key.substring(0, key.lastIndexOf('/', key.length() - 2) + 1);
   }

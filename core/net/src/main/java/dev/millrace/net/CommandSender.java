@@ -107,8 +107,10 @@ public final class CommandSender {
   ///
   /// The command is *in doubt* once an attempt has timed out, because that attempt may have
   /// executed it. Until then, any failure means that nothing was executed, and is thrown at once.
-  /// Afterwards, only a result or a final failure settles the outcome, so the command is resent
-  /// after other failures. If the catalog has forgotten the session, the outcome can't be learned.
+  ///
+  /// A command in doubt is resent until the master returns a result or a *final* failure, which is
+  /// one that also holds for the earlier attempts, such as a user error. If the catalog has
+  /// forgotten the session by then, the outcome can't be learned, and the call fails with TIMEOUT.
   private <R> R execute(CommandNumbers numbers, CatalogCommand<R> command, long endNanos) {
     CommandId id = next(numbers);
     try {

@@ -16,7 +16,8 @@ public final class GarbageHold {
 
   private GarbageHold() {}
 
-  /// Wraps `others` so that all chunks count as being read while a backup has the hold.
+  /// Returns the check that tells the garbage collector which chunks it must keep. While a backup
+  /// has the hold, that is all of them. Otherwise `others` decides.
   ///
   /// @param diskNeedsSpace whether a disk needs the space. If so, the hold is ignored, and the
   ///   backup starts a new snapshot when it finds a chunk missing

@@ -55,6 +55,8 @@ public interface StorageNodes {
 
   /// Creates the context for a call that starts now.
   ///
+  /// @param epoch the version number of the volume's catalog entry, as far as the caller knows.
+  ///   Storage nodes reject writes with an outdated epoch
   /// @param timeoutNanos how long the call may go without progress. It is lengthened while this
   ///   machine is overloaded, and ignored if the node is [Reachability#SELF]
   default ChunkContext context(NodeId node, long epoch, long timeoutNanos) {

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 @FunctionalInterface
 public interface VolumeRestorer {
 
-  /// Places and opens a volume, passes its catalog row to `writer`, and then seals the volume. The
-  /// call may be repeated after a failure.
+  /// Chooses the nodes for a volume and opens it for writes, passes its catalog row to `writer`,
+  /// and then closes it to writes again. The call may be repeated after a failure.
   ///
   /// @param bytes the total size of the volume's chunks
   void fill(VolumeId volume, long bytes, Consumer<Volume> writer);

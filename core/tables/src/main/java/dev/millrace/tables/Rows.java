@@ -51,6 +51,8 @@ public interface Rows extends Closeable {
     private final String text;
     private final char separator;
     private @Nullable List<String> cells;
+
+    /// The cells before they were trimmed. Only a row that was created by `of` has them.
     private @Nullable List<String> written;
 
     public Line(long number, List<String> cells, String text) {
@@ -98,6 +100,7 @@ public interface Rows extends Closeable {
     }
 
     public boolean blank() {
+      // Fast path: a row that starts like a word or a number isn't blank, and needn't be split.
       if (!text.isEmpty() && (Character.isLetterOrDigit(text.charAt(0)) || text.charAt(0) == '-')) {
         return false;
       }

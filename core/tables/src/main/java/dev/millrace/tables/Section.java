@@ -34,6 +34,8 @@ record Section(
     int usualCellCount =
         TableStart.mode((sectionRows.isEmpty() ? rows : sectionRows).stream().mapToInt(List::size));
     int headerCellCount = start.names().isEmpty() ? usualCellCount : start.names().size();
+    // The number of columns is set by the last non-empty cell, either in the header or in a row
+    // that has as many cells as the header.
     int width =
         Math.max(
             TableStart.filledWidth(start.names()),
@@ -42,6 +44,7 @@ record Section(
                 .mapToInt(TableStart::filledWidth)
                 .max()
                 .orElse(1));
+    // If most rows really have more cells than the header, their extra cells become columns too.
     if (!start.names().isEmpty() && hasMoreCells(sectionRows, width, dialect)) {
       int widestRow = sectionRows.stream().mapToInt(TableStart::filledWidth).max().orElseThrow();
       return new Section(
@@ -56,11 +59,13 @@ record Section(
             .count();
     long shorter =
         sectionRows.stream().filter(cells -> cells.size() < width && cells.size() > 1).count();
-    // If most rows are shorter than the header, accept any row with two cells or more.
+    // `minCells`: if most rows, and at least three, are shorter than the header, accept any row
+    // with two cells or more.
     //
-    // Extra empty cells at the end of a row are normally harmless. In a comma-separated file,
-    // however, they may mean that a decimal comma has shifted the cells. Such a file may have them
-    // only if 90% of its rows have the same number of them.
+    // `paddedCells`: extra empty cells at the end of a row are normally harmless. In a
+    // comma-separated file, however, they may mean that a decimal comma has shifted the cells. Such
+    // a file may have them only if 90% of its rows have the same number of them. Otherwise the
+    // value is `width`, which allows none.
     return new Section(
         IntStream.range(0, width).boxed().toList(),
         shorter * 2 > sectionRows.size() && shorter > 2 ? 2 : width,

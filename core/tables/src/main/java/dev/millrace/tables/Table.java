@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A table file's rows under a single list of columns. A file may repeat its header, for example
 /// each time a recorder restarts, and later headers may have different columns or a different
-/// order. Immutable.
+/// order. The rows under one header form a *section*, and a [Section] maps their cells to the
+/// table's columns. Immutable.
 public final class Table {
   public static final int MAX_COLUMNS = 4096;
   private static final int MAX_PASSES = 8;
@@ -26,7 +27,10 @@ public final class Table {
   private final HeaderHints hints;
   private final Section firstSection;
   private final List<String> names;
+
+  /// The column names, normalized so that different spellings of one name are equal.
   private final List<String> keys;
+
   private final Set<String> knownKeys;
 
   /// Thrown when a header in the middle of the file has additional columns. [#withAllColumns]
@@ -215,6 +219,8 @@ public final class Table {
       if (line == null) {
         return null;
       }
+      // These lines aren't data: everything before the first data row, and the row of units when
+      // it is repeated under a later header.
       if (line.number() <= start.lastLine()
           || (afterHeader && line.cells().equals(start.units()))) {
         return new Row(line, null);
@@ -300,6 +306,8 @@ public final class Table {
     if (!newNames.isEmpty()) {
       throw new MoreColumns(newNames);
     }
+    // A row under this header needs a cell for each column, and may end with any number of extra
+    // empty cells. Its cells must be rearranged into the table's column order.
     return new Section(columns, columns.size(), Section.ANY, names.size(), false);
   }
 }

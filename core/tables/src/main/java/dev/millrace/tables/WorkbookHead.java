@@ -69,6 +69,8 @@ public record WorkbookHead(List<List<String>> rows, List<String> sheets) {
     return text.length() > CELL_CHARACTERS ? text.substring(0, CELL_CHARACTERS) + "…" : text;
   }
 
+  /// Guards against files that would exhaust the memory. An xlsx file is a ZIP archive, which must
+  /// unpack to less than `MAX_UNPACKED_BYTES` in total, and must have no invalid cell addresses.
   private static boolean isSafeToParse(byte[] content) throws IOException {
     try (var zip = ZipFile.builder().setByteArray(content).get()) {
       int left = MAX_UNPACKED_BYTES;

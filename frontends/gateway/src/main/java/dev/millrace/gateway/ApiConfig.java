@@ -31,6 +31,8 @@ public record ApiConfig(
     hosts = List.copyOf(hosts);
   }
 
+  /// Returns the settings for the HTTP server. The API uses neither raw paths (which may contain
+  /// `//` or `..`) nor mutual TLS.
   HttpConfig http() {
     return new HttpConfig(
         bind,

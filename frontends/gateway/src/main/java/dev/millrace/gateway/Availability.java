@@ -19,6 +19,7 @@ public enum Availability {
   CATALOG,
   /// Files can be read, but no disk accepts writes.
   READ,
+  /// At least one disk accepts writes, and has free space beyond its reserve.
   WRITE,
   /// All storage nodes and copies are present, and the masters would keep their quorum if one of
   /// them failed.
@@ -55,6 +56,7 @@ public enum Availability {
     return (level == WRITE && redundant) ? REDUNDANT : level;
   }
 
+  /// Whether the node has a session with the leader and is responding.
   private static boolean isConnected(NodeStatus node) {
     return node.member().liveness() == Liveness.OPEN;
   }

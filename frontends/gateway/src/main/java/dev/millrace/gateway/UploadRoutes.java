@@ -39,7 +39,11 @@ final class UploadRoutes {
 
   private static final List<String> PROGRESS_HEADERS =
       List.of("Upload-Offset", "Upload-Expires", ApiNames.VERSION);
+
+  /// The header with the catalog's sequence number from when the user previewed the upload. If a
+  /// different file has been stored under the key since then, the upload fails.
   private static final String CUTOFF = "Millrace-Cutoff";
+
   private static final String OFFSET_DESCRIPTION = "The position of the first byte of the body";
 
   private static final ResponseSchema STATE =

@@ -62,6 +62,7 @@ final class S3Handler implements HttpHandler {
     this.sts = new Sts(access, signatures);
     this.admin =
         new AdminApi(access, signatures, () -> monitoring.health().test(HealthProbe.WRITE), clock);
+    // Start from the time, so that request ids don't repeat after a restart.
     this.requestIds = new AtomicLong(clock.currentMillis() << 20);
   }
 
@@ -72,11 +73,15 @@ final class S3Handler implements HttpHandler {
     return true;
   }
 
+  /// Keeps reading a request body for a while after an early response, for clients that read the
+  /// response only after they have sent everything.
   @Override
   public boolean drainsRequestBody() {
     return true;
   }
 
+  /// Lets all catalog queries of a GET or HEAD request share one check that the catalog's replica
+  /// is up to date (a read barrier).
   @Override
   public boolean sharesReadBarrier() {
     return true;
@@ -108,6 +113,8 @@ final class S3Handler implements HttpHandler {
     }
   }
 
+  /// Sends an S3 error document. If the response has already begun (`committed`), it is too late
+  /// for that, so an exception is thrown instead.
   private static void fail(
       Exchange exchange,
       Optional<S3Request> request,

@@ -80,7 +80,8 @@ record S3Operation(
   }
 
   /// Returns whether the operation's headers set the metadata, encryption and lock of a new
-  /// version.
+  /// version. That is so for every operation that needs `PUT_OBJECT`, except those that continue an
+  /// existing multipart upload (`uploadId`).
   boolean describesNewVersion() {
     return hasAction(S3Action.PUT_OBJECT) && !subresource.equals("uploadId");
   }

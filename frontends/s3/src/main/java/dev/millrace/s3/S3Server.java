@@ -73,6 +73,8 @@ public final class S3Server implements AutoCloseable {
             BODY_BYTES_PER_SECOND,
             BODY_IDLE,
             defaults.stop());
+    // `true` passes paths with `//`, `%2F` or `..` on unchanged, because they contain object keys.
+    // The two empty values mean no Unix-domain socket and no mutual TLS.
     var http =
         new HttpConfig(
             config.bind(),

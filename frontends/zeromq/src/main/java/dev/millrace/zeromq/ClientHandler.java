@@ -183,6 +183,8 @@ final class ClientHandler implements ClientService.Handler {
     return connection.hasEnded();
   }
 
+  /// Whether the client has kept the gateway waiting too long for a response or, if it is a worker,
+  /// for its next request.
   boolean isSilent() {
     return connection.isSilent(worker != null);
   }

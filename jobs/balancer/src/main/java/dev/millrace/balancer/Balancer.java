@@ -350,7 +350,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   }
 
   /// Reuses an identical job's result, or else records the job in the catalog and starts it. If an
-  /// earlier job ran the same program on some of the inputs, only the rest are computed.
+  /// earlier job (`found`) ran the same program on some of the inputs, only the rest are computed.
   private JobProgress reuseOrStart(JobId id, JobRequest request, ValidatedRequest valid) {
     if (request.reuse() == JobRequest.Reuse.ALLOWED) {
       Optional<JobProgress> reused = reuse.completeFromRecord(id, valid);

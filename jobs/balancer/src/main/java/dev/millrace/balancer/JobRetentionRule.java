@@ -15,7 +15,8 @@ import java.util.Set;
 /// result, or a job that reused the result exists.
 record JobRetentionRule(long keepMillis) {
 
-  /// Returns the expired versions and delete markers in a listing page.
+  /// Returns the expired versions and delete markers in a listing page. Permanent files, such as
+  /// stored software environments, never expire.
   ///
   /// @param inUse the inputs of unfinished jobs, which are kept
   List<ObjectRef> expired(

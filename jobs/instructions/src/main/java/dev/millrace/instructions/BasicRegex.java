@@ -28,8 +28,13 @@ final class BasicRegex {
   private final StringBuilder out = new StringBuilder();
   private final LiteralRun literals = new LiteralRun();
   private final PatternCost cost = new PatternCost();
+
+  /// The index of the next character to read from `pattern`.
   private int at;
+
+  /// The number of groups that are open.
   private int depth;
+
   private boolean hasWordEdges;
 
   /// Whether nothing but anchors has been read since the start of the current expression, group or
@@ -324,6 +329,7 @@ final class BasicRegex {
       interrupt();
     }
 
+    /// Ends the current literal, and keeps it if it is the longest so far.
     void interrupt() {
       if (run.length() > longest.length()) {
         longest = run.toString();
@@ -332,6 +338,8 @@ final class BasicRegex {
       endsWithRepetition = false;
     }
 
+    /// Records a `\|` outside any group. A match may then take either side, so no literal is
+    /// reported.
     void alternative() {
       hasAlternatives = true;
     }

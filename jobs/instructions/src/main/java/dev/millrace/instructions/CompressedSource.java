@@ -8,11 +8,17 @@ import dev.millrace.program.Segment;
 
 /// A buffered, forward-only reader of one compressed input file, used by the `decompress`
 /// instruction to parse headers and feed the decompressor. Multi-byte numbers are little-endian.
+///
+/// `peek16` and `peek32` consume nothing, and the caller must first buffer their bytes with
+/// [#require]. The `read` methods and `skip` refill the buffer themselves. Their `partName` names
+/// the part of the format that is being read, for the error message if the file ends there.
 final class CompressedSource {
   private final PieceInput input;
   private final Segment segment;
   private final byte[] buffer;
   private long read; // the number of bytes of the segment that were read into the buffer
+
+  // The unconsumed bytes are those from `buffer[from]` up to, but not including, `buffer[to]`.
   private int from;
   private int to;
 

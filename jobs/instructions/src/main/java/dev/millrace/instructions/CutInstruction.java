@@ -41,6 +41,7 @@ public final class CutInstruction implements Instruction {
               "TEXT",
               "The output delimiter (default: with -f, the input delimiter)"));
 
+  /// The version of this program's behaviour. Results of other versions aren't reused.
   @Override
   public long semantics() {
     return 2;

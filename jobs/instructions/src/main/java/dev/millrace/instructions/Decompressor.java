@@ -55,6 +55,9 @@ final class Decompressor implements Unpacker.Reader {
     while (true) {
       context.check();
       int n = part.read(target, offset, length);
+      // If `n` is 0, the current part is finished. That is the end of the data only if no input is
+      // left (`require` returns how many of the requested bytes are available). An input without
+      // any part goes on to `nextPart`, which rejects it as empty.
       if (n > 0 || (hasReadPart && source.require(1) == 0)) {
         return n;
       }

@@ -22,6 +22,8 @@ import java.util.Optional;
 ///
 /// @param algorithm the JDK's name for the algorithm
 record DigestCall(String algorithm) implements SummaryCall {
+  /// Lets a later job reuse a task's digests although the same files are at other positions in its
+  /// input list. `indexShift` is added to each input index in the state.
   @Override
   public Optional<Bytes> stateForShiftedInputs(Bytes state, int indexShift) {
     int segmentBytes = Integer.BYTES + Digests.forAlgorithm(algorithm).getDigestLength();

@@ -51,6 +51,8 @@ public final class GrepInstruction implements Instruction {
   /// and the line count (8 bytes). This is the size of that record.
   private static final int SEGMENT_BYTES = 12;
 
+  /// The version of this program's behaviour. Increase it whenever its output changes, so that
+  /// results recorded by an older version aren't reused.
   @Override
   public long semantics() {
     return 3;

@@ -62,6 +62,8 @@ public final class HeadInstruction implements Instruction {
 
   private record HeadCall(boolean lines, long count) implements Call {
 
+    /// True means only that this call doesn't need an input's length in advance, so a compressed
+    /// input isn't decompressed just to measure it. The call may still stop reading early.
     @Override
     public boolean readsUntilEnd() {
       return true;

@@ -44,6 +44,7 @@ interface PerLineCall extends Call {
                   new Place(segment.input(), segment.offset() + position),
                   output));
     }
+    // Combining only concatenates the outputs, so it needs no state from this task.
     return Bytes.EMPTY;
   }
 

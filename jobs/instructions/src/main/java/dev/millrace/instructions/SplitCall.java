@@ -9,8 +9,9 @@ import dev.millrace.program.TaskContext;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// Splits one input into files. A single task reads the whole input, because the file that a line
-/// goes to depends on all earlier lines. An empty input produces no files.
+/// Runs the built-in `split` program, which splits one input into files. A single task reads the
+/// whole input, because the file that a line goes to depends on all earlier lines. An empty input
+/// produces no files.
 ///
 /// @param count the number of lines or bytes per file
 record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
@@ -104,9 +105,10 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
       return at;
     }
 
-    /// Returns the end of the output file that begins at `from`, for `-C`: the end of the last line
-    /// that fits in `length` bytes, or `from + length` if no line fits. As in GNU `split`, a rest
-    /// of less than `length` bytes becomes one file even without a final line feed.
+    /// Returns the end of the output file that begins at `from`, for `LINE_BYTES` (`split -C`): the
+    /// end of the last line that fits in `length` bytes, or `from + length` if no line fits. As in
+    /// GNU `split`, a remainder of less than `length` bytes becomes one file even without a final
+    /// line feed.
     long lineBytesEnd(long from, long length) {
       if (size - from < length) {
         return size;

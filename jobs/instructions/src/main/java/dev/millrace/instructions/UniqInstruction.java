@@ -94,6 +94,8 @@ public final class UniqInstruction implements Instruction {
       return true;
     }
 
+    /// Returns the index at which the compared part of a line begins, after the skipped fields and
+    /// bytes. A field is a run of blanks followed by a run of other bytes.
     private int start(byte[] bytes, int start, int end) {
       int at = start;
       for (int field = 0; field < skippedFields && at < end; field++) {

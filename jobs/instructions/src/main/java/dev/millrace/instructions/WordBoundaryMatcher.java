@@ -173,7 +173,8 @@ final class WordBoundaryMatcher implements LinePattern.Finder {
   }
 
   /// Follows all empty transitions from one NFA state, skipping states already visited in this
-  /// round.
+  /// round. Whenever it reaches a state that can consume `targets.inputByte` (a `Step`), it adds
+  /// the state after that byte to `targets`.
   ///
   /// @return whether a match ends at this position
   private boolean follow(int from, Side before, Side after, Targets targets) {

@@ -140,6 +140,7 @@ final class WordBoundaryPattern implements LinePattern {
         startState = add(new State.Fork(next, next));
         states.set(startState, new State.Fork(compile(repeat.part(), startState), next));
       }
+      // `UNLIMITED` is -1, so an unlimited repetition gets no optional copies.
       for (int i = repeat.min(); i < repeat.max(); i++) {
         startState = add(new State.Fork(compile(repeat.part(), startState), next));
       }

@@ -92,13 +92,16 @@ final class WordScanner {
       long from33 = low + FROM_33;
       long space = (((low + FROM_9) & ~(low + FROM_14)) | ((low + FROM_32) & ~from33)) & ascii;
       long visible = from33 & ~(low + FROM_127) & ascii;
+      // Every byte except white space passes a carry on, which means that it keeps a word open.
       long passes = HIGH_BITS & ~space;
       long a = passes | LOW_BITS;
       // XORing a sum with its operands leaves the carries. The top bit of each byte of `before`
       // thus says whether a word is open just before that byte.
       long before = (a + visible + carry) ^ a ^ visible;
       wordCount += Long.bitCount(visible & ~before);
+      // A word is open after the eighth byte if that byte is visible, or keeps an open word open.
       carry = (visible | (passes & before)) >>> 63;
+      // Count the line feeds in the way that is explained at `scanLines`.
       lineCount += Long.bitCount(~(((eight ^ LINE_FEEDS) & LOW_BITS) + LOW_BITS) & ascii);
     }
     for (; i < length; i++) {

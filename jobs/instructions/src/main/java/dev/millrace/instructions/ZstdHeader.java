@@ -47,6 +47,7 @@ record ZstdHeader(long windowBytes, long dictionary) {
     int dictionaryBytes = DICTIONARY_BYTES[descriptor & 3];
     long dictionary = readLittleEndian(bytes, at, dictionaryBytes);
     if (single) {
+      // A single-segment frame always has a content size, so the selector 0 means one byte here.
       int sizeBytes = Math.max(1, SIZE_BYTES[descriptor >>> 6]);
       window = readLittleEndian(bytes, at + dictionaryBytes, sizeBytes);
     }

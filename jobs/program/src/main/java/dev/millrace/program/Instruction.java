@@ -6,7 +6,8 @@ import java.util.List;
 
 /// A Java program that runs inside the worker process, such as `grep` or `compress`. It is either
 /// built into Millrace and found by `ServiceLoader`, or a guarded wrapper around a plug-in's
-/// instruction. Stateless and thread-safe.
+/// instruction. To run it in a job, Millrace binds it to the job's options, which gives a [Call].
+/// Stateless and thread-safe.
 public interface Instruction {
   /// Returns the instruction's name, options and help texts, which never change.
   InstructionInfo info();

@@ -64,6 +64,8 @@ public final class Placeholder {
   private static int skip(String command, int at, Deque<Character> openDelimiters) {
     char first = command.charAt(at);
     boolean quoted = !openDelimiters.isEmpty() && openDelimiters.peek() == '"';
+    // Skip these pairs whole, so that their second character starts nothing: an escaped character,
+    // the brace of `${`, or the second dollar sign of `$$` (the shell's process id).
     if (first == '\\' || command.startsWith("${", at) || command.startsWith("$$", at)) {
       return at + 2;
     }
@@ -89,6 +91,10 @@ public final class Placeholder {
     return at + 1;
   }
 
+  /// Returns the index just after the next occurrence of `last`, or an index beyond the end if
+  /// there is none.
+  ///
+  /// @param escapes whether a backslash escapes the next character, as it does in `$'…'`
   private static int indexAfter(String command, char last, int from, boolean escapes) {
     int at = from;
     while (at < command.length() && command.charAt(at) != last) {

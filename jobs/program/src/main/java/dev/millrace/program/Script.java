@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/// A user's stored script, which an instruction runs in the worker's sandbox. Thread-safe.
+/// A user's stored script, which a built-in program, such as the analysis of a recording, runs in
+/// the worker's sandbox. Thread-safe.
 public interface Script {
   /// The maximum number of files that a run may leave behind, and their maximum total size.
   int MAX_FILES = 64;
@@ -26,7 +27,7 @@ public interface Script {
   /// The exact version of the script.
   ObjectRef file();
 
-  /// The exact version of its environment.
+  /// The exact version of the stored software environment in which the script runs, if it has one.
   Optional<ObjectRef> environment();
 
   /// Returns the names of the resources whose limits this machine can't enforce for the script.

@@ -1,6 +1,7 @@
 package dev.millrace.program;
 
-/// An instruction that can decompress the inputs of other programs. Thread-safe.
+/// Decompresses a job's inputs before its program reads them, for the `--unpack` option. It is
+/// implemented by the built-in decompression [Instruction]. Thread-safe.
 public interface Unpacker {
   /// Starts decompressing an input. A task has only one reader at a time, so the next call
   /// invalidates this reader. The reader does not use [TaskContext#buffer].

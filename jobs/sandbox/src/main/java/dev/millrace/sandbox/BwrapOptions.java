@@ -84,6 +84,8 @@ final class BwrapOptions {
     onDisk.ifPresentOrElse(
         folder -> options.addAll(List.of("--bind", folder.toString(), "/tmp")),
         () -> addTemporary(unsupportedOptions, options, "/tmp", scratch));
+    // Provide `/out`, and the hook that makes Python flush its log output. A container image that
+    // has its own mounts or working folder gets neither.
     if (request.image().map(ImageRoot::usesDefaultLayout).orElse(true)) {
       add(options, "--dir /tmp/out --symlink tmp/out /out");
       options.addAll(
@@ -96,6 +98,8 @@ final class BwrapOptions {
           List.of("--ro-bind", HostTools.folder(exposedFiles).toString(), HostTools.MOUNT_POINT));
       options.addAll(image.get().bindOptions());
     } else {
+      // Mount the extra folders that an administrator has configured, except those that overlap
+      // the program's software environment.
       view.shared().stream()
           .filter(folder ->
               request.software().stream().noneMatch(software -> software.overlaps(folder)))
@@ -129,6 +133,8 @@ final class BwrapOptions {
     return options;
   }
 
+  /// Mounts a software environment, such as a conda installation. The paths at which it was
+  /// originally installed (its *prefixes*) become links to the mount.
   private static void addEnvironmentMounts(List<String> options, EnvironmentFolder software) {
     for (Path prefix : software.prefixes()) {
       options.addAll(List.of("--symlink", EnvironmentFolder.INSIDE, prefix.toString()));

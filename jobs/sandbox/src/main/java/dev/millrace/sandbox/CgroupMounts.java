@@ -63,7 +63,11 @@ record CgroupMounts(Map<Controller, Place> v1, Optional<Place> v2) {
   }
 
   /// Locates this process's cgroup under a mount, or returns empty if it is outside the mounted
-  /// part of the hierarchy.
+  /// part of the hierarchy. For example, if the cgroup `/docker/x` is mounted at `/sys/fs/cgroup`,
+  /// then the cgroup `/docker/x/a` is at `/sys/fs/cgroup/a`.
+  ///
+  /// @param root the cgroup that is mounted at `mount`, which is `/` for the whole hierarchy
+  /// @param groups the contents of `/proc/self/cgroup`
   private static Optional<Place> place(Path root, Path mount, String groups, String controller) {
     return group(groups, controller)
         .filter(group -> group.startsWith(root))

@@ -49,7 +49,8 @@ public final class HostTools {
     return words;
   }
 
-  /// The value of [#PREFIX_VARIABLE].
+  /// The value of [#PREFIX_VARIABLE]: the command line for a tool with an empty name, which is
+  /// `/dev/.host/ld.so --library-path /dev/.host /dev/.host/`.
   static String prefix() {
     return String.join(" ", command(""));
   }
@@ -94,6 +95,8 @@ public final class HostTools {
     return facts.tool(name).orElseThrow(() -> new IOException(name + " is missing"));
   }
 
+  /// Returns the shared libraries that a tool needs, keyed by the file names for their copies. The
+  /// dynamic linker is included, under the name `LOADER`.
   private static Map<String, Path> libraries(Path ldd, Path tool, ProcessStarter starter)
       throws IOException {
     Process process =

@@ -38,13 +38,14 @@ final class KernelFiles implements Closeable {
     return new String(buffer, 0, Math.max(0, file.read(buffer)), UTF_8);
   }
 
-  /// Reads a file that holds a single number, like [CgroupFiles#number(Path)].
+  /// Reads a file that holds a single number, like [CgroupFiles#number(Path)]. Returns 0 if the
+  /// file can't be read or holds something else, such as `max`.
   long number(Path path) {
     return CgroupFiles.parse(readOrEmpty(path).strip());
   }
 
   /// Reads the number with the given name from a file of names and values, like
-  /// [CgroupFiles#number(Path, String)].
+  /// [CgroupFiles#number(Path, String)]. Returns 0 if there is no such number.
   long number(Path path, String name) {
     return CgroupFiles.parse(readOrEmpty(path), name);
   }

@@ -93,6 +93,7 @@ final class LandlockStarter implements ProgramStarter {
             StartScript.orders(request, folder.scratch(), environment, paths.command())
                 .getBytes(UTF_8));
     Launcher launcher = resources.launchers().take(cleanup);
+    // `group` wraps the kernel's `cgroup`, and also enforces the limits by polling the processes.
     Cgroup group =
         PolledGroup.forLauncher(cgroup, launcher.handle(), request.limits(), folder.scratch());
     Process process = launch(launcher, request, folder, startScript, cleanup);
@@ -154,6 +155,7 @@ final class LandlockStarter implements ProgramStarter {
         .software()
         .ifPresent(software ->
             (software.writable() ? writable : readable).add(software.host().toString()));
+    // `tar` may also set the modification times of open files while it unpacks an environment.
     boolean unpacks =
         request.software().filter(it -> it.access() == EnvironmentFolder.Access.UNPACK).isPresent();
     if (relaxed) {

@@ -41,6 +41,8 @@ public final class PythonSite {
     return exposedFiles.folder().resolve("python");
   }
 
+  /// Creates the folder with its module, and sets their modes (`exposedFiles.open`) so that
+  /// sandboxed programs can read them.
   static void create(ExposedFiles exposedFiles) throws IOException {
     Path folder = Files.createDirectory(folder(exposedFiles));
     exposedFiles.open(

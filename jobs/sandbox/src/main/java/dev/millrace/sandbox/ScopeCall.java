@@ -40,6 +40,8 @@ final class ScopeCall {
     call.property("PIDs", "au", "1", Long.toString(process));
     call.property("Delegate", "b", "true");
     call.property("CollectMode", "s", "inactive-or-failed");
+    // A scope that holds only programs goes into the node's own slice. With `USER_MOVED`, the node
+    // leaves its login session for the new scope, and systemd chooses the slice.
     if (plan != ScopePlan.USER_MOVED) {
       slice(group).ifPresent(slice -> call.property("Slice", "s", slice));
     }

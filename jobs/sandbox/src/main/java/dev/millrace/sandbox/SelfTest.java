@@ -36,6 +36,7 @@ final class SelfTest {
   /// The time limit that stops a test run that hangs.
   private static final int HANG_MILLIS = 120_000;
 
+  // The arguments of `SandboxLimits` are memory, processes, cores, scratch space and time.
   private static final SandboxLimits PROBE_LIMITS =
       new SandboxLimits(64 * ByteUnits.MIB, 32, 4, ByteUnits.MIB, HANG_MILLIS);
   private static final SandboxLimits MEMORY_TEST_LIMITS =
@@ -234,6 +235,7 @@ final class SelfTest {
       return Property.missingOptional(
           title, "bubblewrap is older than 0.5", SandboxAdvice.NO_REUSE);
     }
+    // On success, the two flags say that the property holds, and that it is optional.
     return CompletableFuture.supplyAsync(
             () -> reuseProblem(bubblewrap), Thread.ofPlatform().daemon()::start)
         .join()

@@ -29,6 +29,8 @@ final class UnsandboxedStarter {
     Path scratch = resources.attemptFile(name, "");
     cleanup.add(() -> Folders.remove(scratch));
     Files.createDirectories(scratch.resolve("out"));
+    // Nothing can be mounted, so link each file into the scratch folder under the path that it
+    // would have in a sandbox. `RealPaths` then rewrites such paths in the command and environment.
     for (ReadOnlyFile file : request.files()) {
       ExposedFiles.requireFileIdentity(file.host(), file.folder());
       Path link = scratch.resolve(file.inside().substring(1));
@@ -50,6 +52,7 @@ final class UnsandboxedStarter {
     Process process = resources.starter().start(words, environment, scratch);
     boolean killBySession = setsid.isPresent() && cgroup.procsFiles().isEmpty();
     Runnable killGroup = killBySession ? () -> killSession(process.pid()) : () -> {};
+    // `() -> true` is `programStarted`: the program always counts as having been executed.
     return resources.watch(
         new SupervisedProcess.Parts(
             process, cgroup, request.limits(), () -> true, killGroup, cleanup, Optional.empty()));

@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 
 /// A SQL query together with all the options that affect its result.
 ///
+/// @param answers the user's `--answer` options, which say how to read files that can be read in
+///   more than one way, such as `decimal=comma`
 /// @param flags the names of the `sql` instruction's flags that are set
+/// @param parameters the values for the placeholders in `sql`
 public record Query(
     String sql,
     ResultFormat format,

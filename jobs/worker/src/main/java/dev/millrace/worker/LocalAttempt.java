@@ -479,6 +479,7 @@ final class LocalAttempt implements Runnable {
 
     @Override
     public Optional<Runnable> fileDiscarder() {
+      // `digest` is present if the job uses volunteers, whose results are verified by it.
       return output instanceof FilesOutput files && output.digest.isEmpty()
           ? Optional.of(files::discardCurrentFile)
           : Optional.empty();

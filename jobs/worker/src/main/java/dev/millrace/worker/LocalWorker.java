@@ -158,12 +158,14 @@ public final class LocalWorker implements Worker {
             .orElseGet(() -> new WorkerJob(order.job(), programs));
     jobs.put(id, job);
     LocalAttempt attempt = new LocalAttempt(order, job, this::report, parts);
+    // If this attempt is already in progress, the order is a duplicate and is only acknowledged.
     if (!attempts.begin(attempt)) {
       return Acknowledgement.TAKEN;
     }
     try {
-      // If the worker is closing, it may already have cancelled its attempts, so this attempt must
-      // not join a pack. `execute` then rejects it.
+      // The attempt gets its own thread unless it can join a *pack*, a series of short tasks of one
+      // job that share a thread. It must not join one if the worker is closing, because the worker
+      // may already have cancelled its attempts. `execute` then rejects it.
       if (threads.isShutDown() || !parts.packs().add(attempt)) {
         threads.execute(attempt);
       }

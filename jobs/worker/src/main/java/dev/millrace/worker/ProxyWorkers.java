@@ -28,7 +28,8 @@ import java.util.function.UnaryOperator;
 /// each volunteer PC, and registers it with the balancer. The proxy forwards only the computation,
 /// so keys, reading, encryption and results are handled as for any other worker.
 ///
-/// @param own the programs that this node can run itself
+/// @param own the programs that this node can run itself. Its built-in and plug-in programs are
+///   called *instructions*
 /// @param offering offers a worker to the balancer until the returned registration is closed
 public record ProxyWorkers(
     LocalPrograms own, TaskData.Source data, Function<Worker, Registration> offering, Clock clock) {
@@ -47,6 +48,7 @@ public record ProxyWorkers(
         own.withInstructions(new Instructions(List.of(instruction), List.of()));
     Equipment equipment = equipment(programs, 1);
     LocalWorker worker = new LocalWorker(data, programs, id, 1, clock, Reservations.NONE);
+    // The 0 is the free scratch space.
     worker.advertise(() -> equipment, () -> 0);
     return Registration.of(worker::close, offering.apply(worker));
   }
@@ -72,6 +74,8 @@ public record ProxyWorkers(
     // Each task gets its own slot here, because time slicing happens on the volunteer.
     LocalWorker worker =
         new LocalWorker(guard.apply(data), programs, id, size.places, clock, Reservations.NONE);
+    // The volunteer is listed as its own host, with no scratch space and an unknown (0) first
+    // balancer epoch.
     worker.advertise(
         new WorkerOffer(
             id,
@@ -86,6 +90,8 @@ public record ProxyWorkers(
     return Registration.of(worker::close, offering.apply(worker));
   }
 
+  /// Describes a proxy to the balancer: its cores and the digest of each of its programs. Its
+  /// memory is unknown (0), and it reports no sandbox.
   private static Equipment equipment(LocalPrograms programs, int cores) {
     Map<String, String> digests = new HashMap<>();
     for (InstructionInfo info : programs.instructions().infos()) {

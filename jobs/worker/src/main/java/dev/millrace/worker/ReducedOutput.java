@@ -44,6 +44,7 @@ final class ReducedOutput extends TaskOutput {
 
   @Override
   Part finish(Bytes state) {
+    // `true` marks this as the version's last piece, since a reduction writes the whole result.
     ContentWriter.Written written = writer.finish(true);
     ReductionResult reductionResult =
         new ReductionResult(written.sizeBytes(), written.md5().orElseThrow(), written.content());

@@ -176,14 +176,17 @@ final class StoredPieceInput implements PieceInput {
     return index;
   }
 
-  /// Reads, and records whether that was slow. If it was, the next read probably will be too, so it
-  /// is done without holding a slot.
+  /// Reads, and records whether that was slow. If it was, the next read probably will be too. The
+  /// task then gives up its slot (its turn on a core) during that read, so that another task can
+  /// compute in the meantime.
   private void readTimed(ContentReader from, long at, byte[] target, int offset, int length) {
     long begin = attempt.nanoTime();
     from.read(at, target, offset, length);
     lastReadWasSlow = attempt.nanoTime() - begin >= SLOW_NANOS;
   }
 
+  /// Returns the reader for an input, and opens it if necessary. The input's location and key are
+  /// fetched from the catalog unless they came with the task.
   private ContentReader reader(int index) {
     ContentReader current = reader;
     if (current == null || openInputIndex != index) {

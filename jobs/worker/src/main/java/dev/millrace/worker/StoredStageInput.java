@@ -25,7 +25,7 @@ final class StoredStageInput implements StageInput {
   private long bytesRead;
 
   /// @param parts the results of the previous stage
-  /// @param order the order of the task that reads them
+  /// @param order the scheduler's request to run the task that reads them
   StoredStageInput(List<TaskResult> parts, TaskOrder order, TaskData data, LocalAttempt attempt) {
     this.parts = parts;
     this.order = order;

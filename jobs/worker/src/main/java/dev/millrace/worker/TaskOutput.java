@@ -36,7 +36,12 @@ abstract sealed class TaskOutput extends OutputStream
             : Optional.empty();
   }
 
-  /// @param combine how the results of the program's pieces are combined
+  /// Creates the kind of output that suits a task. An aggregating program, such as `count`, has two
+  /// kinds of task. Those that read the input return only a state, and may not write (`false`). The
+  /// final *reduction* task merges these states and writes the job's result.
+  ///
+  /// @param order the scheduler's description of the task
+  /// @param combine how the results of the program's tasks are combined
   static TaskOutput of(TaskData data, TaskOrder order, Combine combine, LocalAttempt attempt) {
     return switch (combine) {
       case Combine.Files _ -> new FilesOutput(data, order, attempt);

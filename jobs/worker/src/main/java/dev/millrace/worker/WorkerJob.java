@@ -113,6 +113,8 @@ final class WorkerJob {
     laterStage = null;
   }
 
+  /// Plans the task's stage from the previous stage's results. A program that only concatenates its
+  /// outputs or stores them as files has a single stage, so it never gets here.
   private static Stage stageOf(Call call, TaskOrder order, List<TaskResult> results) {
     return switch (call.combine()) {
       case Combine.Stages stages -> stages.plan().nextStage(order.task().stage() - 1, results);

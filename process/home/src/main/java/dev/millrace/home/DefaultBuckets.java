@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 ///   those of AWS
 /// @param say receives messages for the user who starts the node
 public record DefaultBuckets(Millrace store, S3Access s3, boolean asAtMinio, Consumer<String> say) {
-  /// Creates the bucket unless it exists, and gives a new bucket the requested policy for anonymous
-  /// callers.
+  /// Creates the bucket unless it exists. If `bucket.download()` or `bucket.upload()` is set, a new
+  /// bucket gets a policy that lets anonymous callers do that.
   public void createIfMissing(DefaultBucket bucket) {
     BucketName name = bucket.name();
     boolean created = create(name);

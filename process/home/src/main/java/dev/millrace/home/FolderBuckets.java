@@ -58,6 +58,7 @@ public final class FolderBuckets {
       buckets.say().accept(shown + " was not turned into a bucket: " + e.getMessage());
       return;
     }
+    // Anonymous callers may neither download nor upload.
     buckets.createIfMissing(new DefaultBucket(name, false, false));
     String[] files = folder.list();
     if (files != null && files.length > 0) {

@@ -51,7 +51,8 @@ public final class BackgroundNodeStarter {
     boolean alreadyMember = Files.exists(home.resolve("gateways"));
     output.truncateIfTooLarge();
     shownBytes = output.file().toFile().length();
-    // Clear the variable, which `start` would set, so that the output doesn't include the full log.
+    // By default, `output.start` sets this variable, which makes a node copy its whole log to
+    // standard error. Clear it, so that the terminal shows only the startup messages.
     Process node = output.start(command, Map.of(LogSetup.TO_STANDARD_ERROR, ""));
     try {
       while (true) {

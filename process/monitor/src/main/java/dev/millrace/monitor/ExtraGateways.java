@@ -25,11 +25,11 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts and stops additional gateways on a monitor's machine, as [GatewayDemand] decides. The
-/// monitor is the process that supervises the machine's nodes. Each extra gateway is a node with
-/// only the gateway role, whose data directory (home) is `gateway-N` in the monitor's folder. It
-/// joins the cluster when needed and is removed afterwards, so that the cluster doesn't report it
-/// as lost. Not thread-safe.
+/// Starts and stops additional gateways (nodes that serve clients) on a monitor's machine, as
+/// [GatewayDemand] decides from the number of client sessions. The monitor is the process that
+/// supervises the machine's nodes. Each extra gateway is a node with only the gateway role, whose
+/// data directory (home) is `gateway-N` in the monitor's folder. It joins the cluster when needed
+/// and is removed afterwards, so that the cluster doesn't report it as lost. Not thread-safe.
 final class ExtraGateways {
   private static final Duration TOKEN_LIFETIME = Duration.ofMinutes(10);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
@@ -141,6 +141,7 @@ final class ExtraGateways {
     LOG.info("event=gateway-added home={}", home);
   }
 
+  /// Adds a gateway to the nodes that the monitor starts, and restarts if they stop.
   private void watch(Path home, List<String> options) {
     nodes.add(new WatchedNode(home, () -> launcher.startNode(home, options), true));
   }

@@ -72,6 +72,7 @@ final class WatchedNode {
 
   @GuardedBy("this")
   private void adoptOrStart(long nowNanos) {
+    // A running node is a `millrace up` process that holds the lock on its home.
     Optional<ProcessHandle> running = Processes.findLockHolder(home, "up");
     if (running.isPresent() || (restartEnabled && policy.isRestartDue(nowNanos))) {
       process = running.orElseGet(starter);

@@ -47,6 +47,8 @@ public final class CohortReader {
     handlers.add(CohortOperations.SUMMARISE_ANALYSES, this::summarise);
   }
 
+  /// Summarises the requested results in order, and stops early once the response has reached
+  /// `MAX_VITAL_SIGNS`. The response says how many results were processed.
   private RecordingSummaries summarise(Caller caller, CohortOperations.OfResults request) {
     if (request.results().size() > CohortOperations.MOST_RESULTS) {
       throw MillraceException.invalid("results: more than 1,000: ask for them in several calls");

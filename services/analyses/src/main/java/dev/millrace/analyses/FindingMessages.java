@@ -81,6 +81,8 @@ public record FindingMessages(
     }
   }
 
+  /// Returns an analysis's pending message. Its `origin` is the base URL for the message's link,
+  /// and its `sent` lists the channels that have already received it.
   private static Message message(StoredAnalysis analysis) {
     return analysis.review().flatMap(Review::message).orElseThrow();
   }

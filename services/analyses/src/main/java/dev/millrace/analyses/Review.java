@@ -29,7 +29,8 @@ record Review(
 
   /// The findings that users already know from the result that is being recomputed.
   ///
-  /// @param findings the first [#MAX_FINDINGS] of [AnalysisSummary#findings]
+  /// @param findings the first [#MAX_FINDINGS] of [AnalysisSummary#findings]. Each is a hash of a
+  ///   finding's patient, vital sign and severity, so a finding that has become worse counts as new
   record Earlier(Status standing, List<Integer> findings, Optional<Seen> seen) {
     static final int MAX_FINDINGS = 500;
 

@@ -26,6 +26,9 @@ import java.util.function.Supplier;
 /// Reads the report of each finished analysis, and records in the analysis's [Review] whether it
 /// needs a person's attention. This runs as a background task, and also on demand when findings are
 /// listed. Thread-safe. See decision 156.
+///
+/// A review's status (`standing()`) starts as `PENDING`. Once the report has been read, it becomes
+/// an outcome such as `NEEDS_LOOK`, or `CLOSED` if nothing needs attention. `CLOSED` is final.
 public final class Reviewer {
   /// The age up to which an analysis counts as recent. An older analysis gets a closed review if it
   /// comes from a release that had no reviews, or if its result has been deleted.
@@ -150,10 +153,13 @@ public final class Reviewer {
   /// Computes the next state of a review from the analysis's summary, which is empty while the job
   /// is unfinished.
   ///
-  /// If a recomputed result has nothing new to report, it sends no message and keeps the earlier
-  /// "seen" mark. Otherwise, when the status changes and a rule has requested a message, this
-  /// method fills in the message's link and details. It returns empty if that link can't be built
-  /// yet because the public URL is unknown.
+  /// A result is recomputed when the built-in analysis changes. `before.earlier()` then holds the
+  /// findings that users already know. If the new result adds nothing to them (`covers`), the
+  /// review gets no message, and keeps the earlier mark that someone has seen it.
+  ///
+  /// Otherwise, when the status changes and a rule has requested a message, this method fills in
+  /// the message's link and details. It returns empty if that link can't be built yet because the
+  /// public URL is unknown.
   private Optional<Review> nextReview(
       StoredAnalysis analysis, Review before, Optional<AnalysisSummary> analysisSummary) {
     Status status = analysisSummary.map(AnalysisSummary::standing).orElse(Status.PENDING);

@@ -36,7 +36,8 @@ record StoredAnalysis(
     Optional<Review> review) {
   static final int MAX_INPUTS = 100;
 
-  /// The index term for analyses whose message is ready to be sent.
+  /// The index term for analyses whose review has a notification that is ready to be sent to the
+  /// alert recipients.
   static final String MESSAGE_DUE_TERM = "+";
 
   static final Kind<StoredAnalysis> KIND =

@@ -95,8 +95,8 @@ public record UnreviewedAnalyses(
   /// @param personallySeenIds the ids of items that the caller has marked as seen for themselves
   ///   only
   public Items list(Caller caller, Set<String> personallySeenIds) {
-    // The [Reviewer]'s background task would also review these pending analyses, but slightly
-    // later.
+    // A review is `PENDING` until the analysis's report has been read. Read those reports now, so
+    // that the list is current. The reviewer's background task would do so only slightly later.
     List<Row<StoredAnalysis>> pending =
         openAnalyses(caller, Status.PENDING).limit(MAX_LISTED).toList();
     var _ = mapConcurrently(pending, reviewer::review);
@@ -161,6 +161,8 @@ public record UnreviewedAnalyses(
             .distinct();
   }
 
+  /// Returns the index's open reviews with this status in the folders that the caller may read.
+  /// These are only candidates, which `isShown` checks against the current permissions and files.
   private Stream<Row<StoredAnalysis>> openAnalyses(Caller caller, Status status) {
     return analyses
         .index()
@@ -194,6 +196,9 @@ public record UnreviewedAnalyses(
   /// mark, it means started after the worse analysis.
   private boolean isHiddenByWorseAnalysis(
       Caller caller, StoredAnalysis analysis, Set<String> personallySeenIds) {
+    // Input 0 is the recording's main file. Among the analyses of that file, the filters keep, in
+    // order, those that: are of the same recording; need attention, and weren't marked as seen for
+    // everyone before `analysis` started; are worse; and aren't both older and personally marked.
     return analyses
         .index()
         .findWithoutBuilding(List.of(FileIndex.term(analysis.input(0))), MAX_LISTED)

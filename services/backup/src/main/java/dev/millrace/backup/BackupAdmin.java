@@ -160,6 +160,7 @@ public final class BackupAdmin {
     if (request.disk().isPresent() || request.keepFiles().isPresent()) {
       catalogRecords.requireFormat(FeatureFormat.MOVES);
     }
+    // `true` allows the target to be created if it doesn't exist yet.
     AddedTarget added = master.add(new BackupMaster.Addition(request, true));
     // `audit.record` never fails. Writing the audit entry with a catalog command could fail, and
     // the caller would then lose the only response that contains the recovery key.
@@ -330,6 +331,8 @@ public final class BackupAdmin {
     stop(task -> task.id().equals(request.id()));
   }
 
+  /// Cancels the running task, if `which` selects it. The cancellation isn't recorded as a failure
+  /// of the target (the `false` below), so `health` doesn't report it.
   private void stop(Predicate<BackupTask> which) {
     tasks
         .running()

@@ -104,6 +104,7 @@ final class BackupTaskExecutor {
         case VERIFY -> verify(request.readPercent().orElse(100));
         case PRUNE -> request.forget().isPresent() ? forget(request) : prune(request);
         case SCHEDULED -> scheduled();
+        // Copies the file contents of a restored cluster back from the target.
         case FILL ->
             recordingDamage(() ->
                 new ClusterDataRestore(parts.store(), repository, progress)
@@ -209,6 +210,8 @@ final class BackupTaskExecutor {
                   : ": some of it can't be read back from the target: check the disk or network share, and run it again"));
     }
     failures.addAll(outcome.failures());
+    // Record whether the target shares a disk with the store itself, and whether some of its files
+    // are still encrypted under an earlier recovery key.
     disk(marker)
         .update(disk -> parts.withSharedDiskFlag(disk).withEarlierKey(outcome.hasEarlierKey()));
     List<String> notes = new ArrayList<>();

@@ -76,6 +76,8 @@ public final class ClusterBackupMasters implements BackupMaster {
     return Bytes.copyOf(RecordJson.bytes(value));
   }
 
+  /// Adds a target. Only this node may create it if it doesn't exist yet, because its address may
+  /// refer to a folder on this machine.
   @Override
   public AddedTarget add(BackupMaster.Addition addition) {
     return callFirstReachable(

@@ -63,6 +63,8 @@ final class TargetDisk implements KnownSnapshots {
     update(disk -> disk.with(disk.snapshots().without(ids), disk.lastGoodMillis()));
   }
 
+  /// Records the outcome of inspecting the disk: which snapshots it lists, which of those could be
+  /// read (they have a summary), and which are damaged.
   @Override
   public void recordStates(List<SnapshotState> states) {
     List<SnapshotSummary> complete =

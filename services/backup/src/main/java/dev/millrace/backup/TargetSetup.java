@@ -72,6 +72,10 @@ final class TargetSetup {
     this.disks = new DiskRecords(store.catalog(), store.clock());
   }
 
+  /// Registers the target. The result includes the recovery key only if the target is new.
+  ///
+  /// @param mayCreate whether a missing folder may be created. It is false if the request came from
+  ///   another machine, because the path may refer to a folder on that machine
   AddedTarget add(AddTarget request, boolean mayCreate) {
     BackupKey key =
         request
@@ -217,6 +221,9 @@ final class TargetSetup {
   /// Makes this store the owner of a target that already has backups. Returns the ids of the *held*
   /// snapshots. Another store may have written them, so they are never pruned automatically (see
   /// `UnrecognizedSnapshots`).
+  ///
+  /// @param known this store's existing record of the target, if it has one
+  /// @param keepFiles whether to go ahead even if the target lists files of this store as erased
   private List<String> takeOver(
       TargetSecrets suppliedSecrets,
       Optional<BackupRecords.StoredTarget> known,

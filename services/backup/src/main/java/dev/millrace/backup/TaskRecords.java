@@ -24,6 +24,9 @@ import java.util.function.Predicate;
 /// The catalog records of a store's single running backup task and its most recent finished tasks.
 /// The running task's record acts as the lock on all backup targets. Thread-safe.
 ///
+/// An *attempt* is one master's execution of a task. If another master takes the task over, the
+/// record gets a new attempt id, and the earlier attempt can no longer change it.
+///
 /// A task that creates a snapshot also pauses garbage collection. It does so with a second record,
 /// the *hold*, which is created and deleted together with the running task's record.
 final class TaskRecords {
@@ -81,7 +84,8 @@ final class TaskRecords {
       return target;
     }
     boolean failedInNonBackupTask = target.failedWhileReading();
-    // Finished tasks are listed oldest first, so this ends up as the outcome of the latest run.
+    // Finished tasks are listed oldest first, so `runFailed` ends up as the outcome of the latest
+    // backup run. The loop also checks whether another kind of task reported the recorded failure.
     boolean runFailed = false;
     for (Row<BackupTask> row : records.all(BackupRecords.ENDED, "")) {
       BackupTask task = row.value();

@@ -15,14 +15,18 @@ import java.util.Optional;
 /// [Derivation] that says how closely and why.
 ///
 /// An `OWN` item derives only from the erased files, a `MIXED` item also derives from other files,
-/// and a `POSSIBLE` item may derive from them without proof.
+/// and a `POSSIBLE` item may derive from them without proof. That is their order from the closest
+/// to the most distant. A source's `takenBytes()` is the number of its bytes that the copy read,
+/// and its `producer()` is the job that created it, if any.
 record CopyTrace(TraceResults results, DerivationClassifier classifier) {
   void run(Catalog catalog) {
     CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_COPY, "")
         .forEach(record -> follow(record.value()));
   }
 
-  /// Traces the copy that one source record describes.
+  /// Traces the copy that one source record describes. The record lists the copy itself, followed
+  /// by its sources. The copy is first classified by its sources. Then, if it is a complete copy,
+  /// its source is classified by the copy.
   void follow(Bytes value) {
     List<Source> copyAndSources = SourceRecords.decode(value);
     Source copy = copyAndSources.getFirst();
@@ -52,6 +56,7 @@ record CopyTrace(TraceResults results, DerivationClassifier classifier) {
             : ofCopy(copy.takenBytes(), sources);
     traced.ifPresent(derivation -> {
       results.recordDerivation(copy, derivation);
+      // Unless a job created the copy, also look for other files with the same content.
       if (copy.producer().isEmpty()) {
         results.recordContent(copy, derivation);
       }
@@ -89,6 +94,8 @@ record CopyTrace(TraceResults results, DerivationClassifier classifier) {
         .map(derivation -> derivation.withReason("a copy of bytes of " + derivation.reason()));
   }
 
+  /// Returns a source's proven derivation, or else a suspected one. A source record has no keys, so
+  /// the source's original key is given as an empty string.
   private Optional<Derivation> ofSource(Source source) {
     return classifier
         .provenDerivation(source, () -> "")

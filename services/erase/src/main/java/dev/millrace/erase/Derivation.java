@@ -6,12 +6,18 @@ import java.util.Optional;
 
 /// How closely a file version or job is related to the files being erased, and the explanation to
 /// show the user, such as "a copy of lab/a.txt".
+///
+/// @param group the closeness. From closest to most distant, an item derives only from the erased
+///   files (`OWN`), also from other files (`MIXED`), may derive from them without proof
+///   (`POSSIBLE`), or could equally come from another file (`UNTRACED`). `a.within(b)` means that
+///   `a` is at least as close as `b`
 record Derivation(DerivationDistance group, String reason) {
   Derivation withReason(String other) {
     return new Derivation(group, other);
   }
 
-  /// Returns this derivation, weakened if necessary so that it is no closer than `limit`.
+  /// Returns this derivation, weakened if necessary so that it is no closer than `limit`. With the
+  /// limit `MIXED`, for example, `OWN` becomes `MIXED`, and `POSSIBLE` stays as it is.
   Derivation noCloserThan(DerivationDistance limit) {
     return group.within(limit) ? new Derivation(limit, reason) : this;
   }

@@ -12,10 +12,13 @@ import java.util.function.Supplier;
 /// found so far ([TraceResults]). The result is a [Derivation]: how closely the version is related,
 /// and why.
 ///
-/// Version ids, shared chunks and job inputs count as proof. Equal content is only grounds for
-/// suspicion, because many patients can have the same form or result. A suspected version is either
-/// `POSSIBLE`, which the user can choose to destroy, or `UNTRACED`, which is only reported. See
-/// `docs/design/access.md`.
+/// Version ids, shared chunks and job inputs count as proof. A version that provably derives from
+/// the erased files alone is `OWN`, and one that also derives from other files is `MIXED`.
+///
+/// Equal content is only grounds for suspicion, because many patients can have the same form or
+/// result. A suspected version is either `POSSIBLE`, which the user can choose to destroy, or
+/// `UNTRACED`, which is only reported. From closest to most distant, the order is `OWN`, `MIXED`,
+/// `POSSIBLE`, `UNTRACED`. See `docs/design/access.md`.
 ///
 /// A *traced* version is one that the search has already found. A *spared* version is excluded from
 /// the erasure, and a *gone* version is one that records mention but that may no longer exist. A
@@ -82,6 +85,11 @@ record DerivationClassifier(
             .map(it -> it.noCloserThan(DerivationDistance.UNTRACED));
   }
 
+  /// Applies the rules for job results if the version is a result or a known copy of one, and
+  /// otherwise the rules for uploads.
+  ///
+  /// @param withSameContent a traced version with the same content, if there is one
+  /// @param exists whether `version` is known to exist still
   private Optional<Derivation> suspectedDerivation(
       Source version, Optional<TracedVersion> withSameContent, boolean exists) {
     Optional<Source> result = origins.originalResult(version);

@@ -51,7 +51,9 @@ record ErasePlan(
   ///
   /// @param targets the files and folders whose share links are revoked, whichever version they
   ///   point to
-  /// @param upTo the most distantly related group to destroy
+  /// @param upTo the most distantly related group to destroy. In order, the groups are `OWN`
+  ///   (derived only from the erased files), `MIXED` (also derived from other files) and `POSSIBLE`
+  ///   (may be derived from the erased files, without proof)
   static ErasePlan of(
       Catalog catalog,
       ErasureScope erasureScope,
@@ -103,10 +105,13 @@ record ErasePlan(
   }
 
   /// Returns whether a file or folder, as it was at the time `millis`, is one that the user asked
-  /// to erase. A matching name isn't enough: in a restored catalog, the name may belong to an
-  /// unrelated file that was later moved away. The first current file under that name is therefore
-  /// checked too. It must be a requested version, unless it was stored too late for the erasure to
-  /// cover it.
+  /// to erase.
+  ///
+  /// A matching name isn't enough when an erasure is repeated on a catalog restored from a backup.
+  /// There, the name may belong to an unrelated file that was moved away after the backup. So the
+  /// first current file under that name, if there is one, must also pass one of two tests: the user
+  /// asked to erase that version (it has a `derivation`), or it was stored too late for the erasure
+  /// to cover it.
   private static boolean isRequested(
       Catalog catalog, ErasureScope erasureScope, KeyScope scope, long millis) {
     var versions = new UncheckedVersionLookup(catalog);
@@ -134,7 +139,7 @@ record ErasePlan(
             .reduce(millis, Math::min);
   }
 
-  /// Returns a plan that also destroys these locked versions.
+  /// Returns a plan that also destroys these versions, whose locks the caller has removed.
   ErasePlan including(List<TracedVersion> unlocked) {
     List<TracedVersion> all = Stream.concat(versions.stream(), unlocked.stream()).toList();
     return new ErasePlan(all, List.of(), kept, jobs, analyses, links, currentOutsideTarget);

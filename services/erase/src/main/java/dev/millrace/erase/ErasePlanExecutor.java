@@ -110,8 +110,8 @@ record ErasePlanExecutor(Catalog catalog, IdSource ids) {
   }
 
   /// Deletes the records of those jobs that nothing refers to. The record of a job whose results
-  /// were copied is kept, unless the job read only erased files. The newest job is deleted first,
-  /// because jobs refer to earlier jobs.
+  /// were copied is kept, unless all the job's inputs derive only from the erased files (`OWN`).
+  /// The newest job is deleted first, because jobs refer to earlier jobs.
   void deleteUnusedJobRecords(List<TracedJob> jobs) {
     Set<JobId> copied = SourceRecords.copiedJobs(catalog::query);
     for (JobId id :

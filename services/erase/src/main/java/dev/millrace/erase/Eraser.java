@@ -29,10 +29,17 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Executes one stored [EraseOrder]. Before a version is destroyed, it is saved as a
-/// [TracedVersion] and added to the [ErasedList], both in the catalog and in the volumes. The
-/// erasure can therefore resume after a crash, and a restore can't undo it. Several processes may
-/// execute the same order concurrently. Not thread-safe.
+/// Executes one stored [EraseOrder], a request to permanently destroy a file or folder (the
+/// *target*) together with its copies and derived results. It works in *rounds*: it searches for
+/// what is related to the target, destroys that, and searches again until nothing is left.
+///
+/// Two things are recorded before a version is destroyed:
+///
+/// - A [TracedVersion] in the catalog lets the erasure resume after a crash.
+/// - An entry in the [ErasedList] keeps a restore from undoing the erasure. That list is stored
+///   both in the catalog and in the volumes.
+///
+/// Several processes may execute the same order concurrently. Not thread-safe.
 final class Eraser {
   private static final Logger LOG = LoggerFactory.getLogger(Eraser.class);
 
@@ -68,7 +75,10 @@ final class Eraser {
   private final EraseOrder order;
   private final Records records;
   private final UncheckedVersionLookup versions;
+
+  /// The start of the record keys under which the target's [TracedVersion]s are saved.
   private final String keyPrefix;
+
   private final Set<Item> destroyed = new LinkedHashSet<>();
 
   Eraser(EraseParts parts, EraseOrder order) {
@@ -102,6 +112,7 @@ final class Eraser {
         new ErasureTrace(
             parts.catalog(), parts.keys(), Optional.of(parts.content()), named, MAX_VERSIONS);
     earlier.stream().filter(it -> !order.excludes(it.name())).forEach(trace.results()::add);
+    // An unfinished upload is erased, with all its parts, if the order covers any one of its parts.
     List<UnfinishedUpload> uploads =
         UnfinishedUpload.within(parts.catalog(), order.target()).stream()
             .filter(upload ->
@@ -138,8 +149,9 @@ final class Eraser {
   /// order.
   ///
   /// @param id the id of the order's record
-  /// @param cancel stops a job's tasks. Otherwise they keep running, and the catalog merely rejects
-  ///   their results
+  /// @param first the result of an initial [#search]
+  /// @param cancel stops a job's tasks. It may also do nothing, in which case the tasks keep
+  ///   running and the catalog merely rejects their results
   /// @return the last search
   Round finish(String id, Round first, Consumer<JobId> cancel) {
     var executor = new ErasePlanExecutor(parts.catalog(), parts.ids());

@@ -10,12 +10,20 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Builds the [ErasureHashes] for one round of an erasure. A mark is a hashed entry in the list of
-/// erased files, which identifies a name, version or job without revealing it. When a backup is
-/// restored, the marks let Millrace erase the same items again, and keep the items that this round
-/// kept.
+/// Records what an erasure (the permanent removal of files and their derived results) has removed,
+/// so that restoring a backup doesn't bring it back. The record is an [ErasedList] of *marks*. A
+/// mark is a hash ([ErasureHashes]) that identifies a name, version or job without revealing it.
+/// When a backup is restored, Millrace erases the marked items again. Some marks are *exemptions*,
+/// which protect the items that the erasure kept.
+///
+/// The marks are built for one *round*: one search for everything related to the *target*, the file
+/// or folder to erase. `order.upTo()` says how far the erasure reaches. `OWN` covers only what
+/// derives from the target alone, and the higher groups add results that have other sources too.
 final class ErasureMarks {
+  /// Maps each mark to a time. A name's mark covers only the versions stored up to that time, which
+  /// is the erasure's cutoff or, for a former name, the time when the file was moved away from it.
   private final Map<Id128, Long> marks = new HashMap<>();
+
   private final EraseOrder order;
 
   private ErasureMarks(EraseOrder order) {
@@ -42,6 +50,8 @@ final class ErasureMarks {
     mark(ErasureHashes.name(order.target()));
     order.except().forEach(scope -> mark(ErasureHashes.exemption(ErasureHashes.name(scope))));
     results.sparedVersions().forEach(this::markAsKept);
+    // A `moved` mark exempts a version from all name marks. It is for the versions that were moved
+    // out of the target or one of its former names, or were moved in after the cutoff.
     Stream.concat(former.foreign().stream(), former.renamedAway().stream())
         .forEach(id -> mark(ErasureHashes.moved(id)));
 
@@ -49,6 +59,7 @@ final class ErasureMarks {
     Stream.concat(former.own().stream(), results.goneVersions(order.upTo()))
         .filter(id -> !results.foundExisting(id))
         .forEach(id -> mark(ErasureHashes.version(id)));
+    // Record that this erasure also removes *mixed* results, which derive from other files as well.
     if (order.upTo() != Group.OWN) {
       mark(ErasureHashes.withMixed(order.storedUntilMillis()));
     }
@@ -64,6 +75,7 @@ final class ErasureMarks {
         .forEach(job -> mark(ErasureHashes.job(job.id())));
     for (TracedVersion version : plan.versions()) {
       mark(ErasureHashes.version(version.id()));
+      // `storage()` is already a mark. It covers every copy that shares this version's stored data.
       mark(Id128.parse(version.storage()));
       // If no job produced the file, also mark the copies that `millrace run` may have uploaded as
       // job inputs. An opaque ETag means a multipart upload, whose parts need a mark too.

@@ -7,15 +7,19 @@ import dev.millrace.model.catalog.MoveRecord;
 import java.util.List;
 import java.util.Optional;
 
-/// The starting point of an erasure. It decides which files and versions were asked to be erased,
-/// and the search for derived data begins with these. A `Derivation` says how closely a version is
-/// related to those files, and why.
+/// Decides which files and versions an erasure was asked to destroy. An *erasure* permanently
+/// destroys these *named files*, and also searches for the data that was derived from them, such as
+/// job results. The search starts from the versions that this interface selects. A `Derivation`
+/// says how closely a version is related to the named files, and why.
+///
+/// `NamedFiles` implements this for an erasure request, and `RestoredErasures` for the list of
+/// earlier erasures.
 interface ErasureScope {
   /// The derivation of a version that was asked to be erased.
   Derivation REQUESTED = new Derivation(DerivationDistance.OWN, "a version of a named file");
 
-  /// Returns whether the erasure covers an item that currently has this name and was created at
-  /// this time.
+  /// Returns whether the erasure covers an item that currently has this name (bucket and key) and
+  /// was created at this time. The time matters because an erasure leaves later files alone.
   boolean coversAt(KeyScope name, long millis);
 
   /// Returns the derivation of a version that was asked to be erased, even if `exempts` excludes

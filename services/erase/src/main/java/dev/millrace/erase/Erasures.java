@@ -157,8 +157,9 @@ public final class Erasures implements AutoCloseable {
   private Erasure erase(String id, Caller caller, Erase request) {
     KeyScope target = request.target();
     requireNoMove(target);
-    // The cutoff must not be earlier than the target's newest version or move, whose timestamps
-    // come from the catalog and can be ahead of this node's clock.
+    // Only what was stored by the cutoff time (`untilMillis`) is erased. Unless the request sets an
+    // earlier one, the cutoff is the present. It must then cover the target's newest version and
+    // move, whose timestamps come from the catalog and can be ahead of this node's clock.
     OptionalLong newestMillis =
         new UncheckedVersionLookup(parts.catalog())
             .list(target, true, Optional.empty())
@@ -173,6 +174,7 @@ public final class Erasures implements AutoCloseable {
     var eraser = new Eraser(parts, order);
     Eraser.Round round = eraser.search();
     List<Item> items = round.items();
+    // Fail if there is nothing to erase: no version, nothing derived, and nothing in backups.
     if (newestMillis.isEmpty()
         && items.isEmpty()
         && round.trace().results().existing().isEmpty()
@@ -247,8 +249,12 @@ public final class Erasures implements AutoCloseable {
   }
 
   /// Returns whether an order should still be applied to backups although the store has nothing
-  /// left to erase. That is always so for an order up to `POSSIBLE` (`--all`). An order up to
-  /// `MIXED` applies only if an earlier erasure already covers its target.
+  /// left to erase. This depends on `upTo`, the most distantly related items that it destroys:
+  ///
+  /// - `OWN` (items that derive only from the target): never.
+  /// - `MIXED` (also items that derive from other files too): only if an earlier erasure already
+  ///   covers the target.
+  /// - `POSSIBLE` (`--all`, also items that may derive from the target without proof): always.
   private boolean reachesBackups(EraseOrder order) {
     return switch (order.upTo()) {
       case OWN -> false;

@@ -105,8 +105,10 @@ final class FormerNames {
         followBack(new Hop(move, ids, true));
       }
     }
-    // Step 3: any other version that passed through a former name belongs to another file.
+    // A name inside the target doesn't count as a former name.
     formerMillis.keySet().removeIf(target::covers);
+    // Step 3: any other version that passed through a former name belongs to another file. An `mv`
+    // to a former name is skipped, because its `versions()` are the originals, which stayed behind.
     formerMillis.keySet().stream()
         .flatMap(name ->
             movesInvolving(name).stream().filter(it -> it.whole() || it.from().equals(name)))

@@ -42,9 +42,14 @@ final class IdenticalContentFinder {
   private final Map<Long, Map<Optional<String>, List<TracedVersion>>> bySizeAndEnds =
       new HashMap<>();
 
+  /// The traced versions by size. In each list, those most closely related to the erased files come
+  /// first (`lead().group()`), so the first match is also the closest.
   private Map<Long, List<TracedVersion>> bySize = Map.of();
+
+  /// The sizes of the traced versions that have an opaque ETag.
   private Set<Long> opaqueSizes = Set.of();
 
+  /// @param content reads the data. If it is empty, as during a restore, only ETags are compared
   IdenticalContentFinder(
       UncheckedVersionLookup versions, Optional<ContentStore> content, TraceResults results) {
     this.versions = versions;
@@ -70,7 +75,8 @@ final class IdenticalContentFinder {
     bySizeAndEnds.clear();
   }
 
-  /// Returns up to 100 files that have the same size as a traced file but couldn't be read.
+  /// Returns up to 100 files that have the same size as a traced file but couldn't be read. Files
+  /// that are known to be related anyway are left out.
   Set<KeyScope> unreadable() {
     return unreadable.stream()
         .filter(ref -> ref.version().flatMap(results::derivation).isEmpty())
@@ -93,6 +99,8 @@ final class IdenticalContentFinder {
         || byEtag.filter(it -> it.lead().group() == DerivationDistance.OWN).isPresent()) {
       return byEtag;
     }
+    // Read the data. First find the traced versions with the same start and end, and then compare
+    // the MD5 of the whole content. If that finds nothing, the match by ETag still counts.
     ObjectRef ref = ObjectRef.of(version);
     Optional<String> endsDigest = digest(ref, tag, false);
     List<TracedVersion> sameEnds =
@@ -129,6 +137,8 @@ final class IdenticalContentFinder {
         .findFirst();
   }
 
+  /// Returns the MD5 of a version if `wholeFile` is true, and otherwise a digest of its start and
+  /// end. The result is empty if the version can't be read, and is cached by size and ETag.
   private Optional<String> digest(ObjectRef ref, ContentTag contentTag, boolean wholeFile) {
     if (digests.size() > MAX_DIGESTS) {
       digests.clear();

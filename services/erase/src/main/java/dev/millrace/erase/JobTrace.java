@@ -33,11 +33,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One step of an erasure's search (`ErasureTrace`). It makes one pass over all jobs, and adds to
-/// the findings every job that read a version related to the files being erased.
+/// the findings every job that read a version related to the files being erased. The search repeats
+/// this step and a *version scan* (a pass over all stored versions) until it finds nothing new.
 ///
 /// A `Derivation` says how closely something is related to those files, and why. An `OWN` item
 /// derives only from the erased files, a `MIXED` item also derives from other files, and a
-/// `POSSIBLE` item may derive from them without proof.
+/// `POSSIBLE` item may derive from them without proof. This level is the derivation's `group()`. An
+/// empty `Optional<Derivation>` stands for something that is unrelated to the erased files.
 ///
 /// @param scope the files that were asked to be erased
 /// @param results everything that the search has found so far

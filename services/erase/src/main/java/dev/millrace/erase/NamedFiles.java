@@ -11,21 +11,30 @@ import java.util.Optional;
 /// names. The request's target is a file or a folder, and a file that was moved out of it doesn't
 /// count.
 ///
+/// An erasure also destroys data that derives from these files, so it classifies each version by
+/// how closely it is related to them. `OWN` means that the version certainly belongs to them, and
+/// `REQUESTED` is the `OWN` derivation of a version in the target. `POSSIBLE` means that the
+/// version may belong to them, without proof.
+///
 /// @param former tells from the move records which versions belong to the target (`own`), and which
 ///   belong to other files although they share a path with it (`foreign`)
 /// @param fileHistory the deleted versions in the target that are really the history of a live file
 ///   elsewhere
 record NamedFiles(EraseOrder order, FormerNames former, RenamedFileHistory fileHistory)
     implements ErasureScope {
+  /// Whether an item that has this name and was created at this time is covered by the request. A
+  /// file that was moved to this name after the request's cutoff time is not.
   @Override
   public boolean coversAt(KeyScope name, long millis) {
     return order.coversAt(name, millis) && !former.arrivedLate(name);
   }
 
   /// Accepts a version that was stored in the target by the cutoff time, unless it belongs to
-  /// another file. A version under an excluded name is accepted too, so that `exempts` is consulted
-  /// and the version is recorded as spared. The history of a file that was renamed away is only a
-  /// `POSSIBLE` match.
+  /// another file, and returns empty for all others. The history of a file that was renamed away is
+  /// only a `POSSIBLE` match.
+  ///
+  /// A version under a name that the request excludes is accepted too. The caller then learns from
+  /// [#exempts] that it must stay, and records it as spared.
   @Override
   public Optional<Derivation> derivation(StoredVersion version) {
     KeyScope name = KeyScope.of(version.bucket(), version.key());

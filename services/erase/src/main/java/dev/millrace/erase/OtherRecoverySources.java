@@ -83,8 +83,9 @@ record OtherRecoverySources(Catalog catalog, Eraser.Round round) {
   }
 
   /// Returns the *mixed* results, which were made from both erased and other files, that are no
-  /// longer in the store but may still be in a backup. Results are left out if the erasure's `upTo`
-  /// setting already includes their group.
+  /// longer in the store but may still be in a backup. A result is left out if the erasure already
+  /// covers it. That depends on the erasure's `upTo` setting: `OWN` covers only what derives from
+  /// the named files alone, and `MIXED` covers mixed results too.
   Stream<Item> mixedResultsInBackups() {
     Set<JobId> jobsWithStoredResults =
         round.trace().results().existing().stream()

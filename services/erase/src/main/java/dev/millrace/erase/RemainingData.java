@@ -26,6 +26,10 @@ final class RemainingData {
 
   private RemainingData() {}
 
+  /// Returns one entry for each thing that remains. An entry has a kind, a description for the
+  /// user, and the time until which the data remains, if that is known.
+  ///
+  /// @param round the result of the erasure's search: what it found, and what it plans to destroy
   static List<Remain> of(EraseParts parts, Eraser.Round round) {
     long now = parts.clock().currentMillis();
     TraceResults results = round.trace().results();

@@ -76,6 +76,8 @@ final class RenameTrace {
     confirmEarlier();
     Map<VersionId, TracedVersion> existing =
         results.existing().stream().collect(Collectors.toMap(TracedVersion::id, it -> it));
+    // Only moves that copied the current version are followed. A `whole` move took the entire
+    // history along, and left nothing under the old name.
     scope.moves().stream().filter(move -> !move.whole()).forEach(it -> follow(it, existing));
     int before;
     do {
@@ -104,12 +106,15 @@ final class RenameTrace {
     } else if (!results.isSpared(copy) && results.derivation(source).isEmpty()) {
       results.recordDerivation(
           source, new Derivation(DerivationDistance.POSSIBLE, "a version " + reason));
+      // If the copy was a version of an erased file, `confirmEarlier` may upgrade the source.
       if (scope
           .distanceOfEarlierVersion(copy, move.to(), move.timeMillis())
           .equals(Optional.of(DerivationDistance.OWN))) {
         earlier.add(source);
       }
     }
+    // If the source still exists under a name that the erasure doesn't cover, add the versions that
+    // precede it under that name.
     TracedVersion version = existing.get(source);
     if (version != null && !scope.coversAt(version.name(), version.createdMillis())) {
       followBack(version, version.lead(), move.to());

@@ -34,6 +34,9 @@ import java.util.stream.Collectors;
 /// All that is known then is that `c` is a copy of `a` and was stored after `a` was deleted. Such a
 /// copy counts as the renamed file, unless the catalog's records show that it comes from an
 /// ordinary copy.
+///
+/// A `Copy` is an existing version with its name and the time at which it was stored.
+/// `CopyGroups.of(id)` returns the group of versions that are complete copies of one another.
 final class RenamedFileHistory {
   /// A delete marker and the versions between it and the previous marker, newest first.
   private record Deletion(KeyScope name, long millis, List<Listed> versions) {}

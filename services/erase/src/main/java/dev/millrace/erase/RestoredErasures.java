@@ -28,20 +28,26 @@ import java.util.stream.Stream;
 
 /// Reapplies erasures to a restored catalog before anyone can read it. See decision 91.
 ///
-/// The erasures come from the `ErasedList`, whose entries are called *marks*. A mark is a hash that
-/// identifies something erased, such as a name or a version, together with the time of the erasure.
-/// Destroying the marked versions is not enough: the restored catalog can contain copies and
-/// results that had already expired at the time of the erasure. So the search for derived data is
-/// run again.
+/// An *erasure* permanently destroys files and the data derived from them, such as job results.
+/// Restoring an older backup would bring them back. So erasures are recorded in the `ErasedList`,
+/// whose entries are called *marks*. A mark is a hash that identifies something erased, such as a
+/// name or a version, together with the time of the erasure.
+///
+/// Destroying the marked versions is not enough. A copy or result may have expired between the
+/// backup and the erasure, so that it is in the restored catalog but has no mark. The search for
+/// derived data is therefore run again. It sorts what it finds into groups: an `OWN` item derives
+/// only from erased files, and a `MIXED` item also derives from other files.
 public final class RestoredErasures {
   /// Defines which versions of the restored catalog count as erased.
   ///
-  /// @param list the complete list, from which exclusions are always taken
-  /// @param chosen the part of the list to apply
-  /// @param upTo the most distant group of related items to destroy
-  /// @param renamedAway tests whether a version belongs to a live file whose current name wasn't
-  ///   erased. An erasure keeps such versions. But if they had already left the trash, it couldn't
-  ///   record that they are exempt
+  /// @param list all the marks being applied, including those that exempt a version from erasure
+  /// @param chosen the part of `list` that this plan applies. A version counts as erased only if
+  ///   both lists cover it, so that the exemptions in `list` always hold
+  /// @param upTo `OWN` to destroy only the `OWN` items, or `MIXED` to destroy both groups
+  /// @param renamedAway tests whether a version has an erased name, but is really the history of a
+  ///   live file that was renamed by copying and deleting. An erasure keeps such versions, and
+  ///   marks them as exempt. This test is needed for versions that had left the trash before the
+  ///   erasure, and so got no such mark
   private record Erased(
       ErasedList list,
       ErasedList chosen,
@@ -129,9 +135,9 @@ public final class RestoredErasures {
         .toList();
   }
 
-  /// Returns up to two plans. The first is for the erasures that also destroyed mixed results,
-  /// which derive from other files too. The second is for all erasures, and destroys only what
-  /// derives from erased files alone (`OWN`).
+  /// Returns up to two plans, each computed only when it is requested. The first destroys `OWN` and
+  /// `MIXED` items, but only for the erasures that originally destroyed mixed results too. The
+  /// second destroys the `OWN` items of all erasures.
   private static Stream<Supplier<ErasePlan>> plans(
       Catalog catalog, ErasedList list, MasterKeys keys, Clock clock) {
     return Stream.of(Group.MIXED, Group.OWN)

@@ -50,6 +50,10 @@ public record ShippedFolders(Catalog catalog, ContentStore content) {
   }
 
   /// Reads each shipped file that has no source records yet, and returns the records that it needs.
+  /// A version's records are numbered from 0, so it has none if the key `VERSION/0` is missing. The
+  /// records are created in the layout of data format 11 (release 0.5).
+  ///
+  /// @param onUnreadable receives the name of each shipped file that can't be read
   Stream<List<RecordChange>> missingSourceRecords(Consumer<KeyScope> onUnreadable) {
     var versions = new UncheckedVersionLookup(catalog);
     return versions

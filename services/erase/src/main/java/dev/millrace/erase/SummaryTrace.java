@@ -28,6 +28,12 @@ import java.util.stream.Stream;
 /// `analyse` stores summaries in the folders above its recordings' results: the totals in
 /// `report.json`, and `cohort.csv`. No job produces these files, so they are traced by the
 /// recordings that they list.
+///
+/// Each recording has its own report, `RECORDING/report.json`, which a job wrote. If earlier steps
+/// have found that report to be related to the erased files, a summary that lists the recording is
+/// related too. A [Derivation] says how closely a version is related, and why.
+///
+/// @param results the related versions found so far, to which this step adds the summaries
 record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, TraceResults results) {
   private static final String COHORT_FILE = "cohort.csv";
   private static final int MAX_BYTES = (int) (32 * ByteUnits.MIB);
@@ -83,6 +89,8 @@ record SummaryTrace(UncheckedVersionLookup versions, ContentStore content, Trace
         FormerNames.originalName(
             catalog, KeyScope.of(summary.bucket(), summary.key()), summary.id());
     KeyScope folder = originalName.withAncestors().get(1);
+    // Collect one entry for each listed recording, which is empty if that recording is unrelated.
+    // `ofAll` needs the empty entries to tell whether the summary also covers other recordings.
     List<Optional<Derivation>> derivations = new ArrayList<>();
     for (String recording : recordings(summary, originalName.path().endsWith(COHORT_FILE))) {
       derivations.add(

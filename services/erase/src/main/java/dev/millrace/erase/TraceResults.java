@@ -47,6 +47,9 @@ final class TraceResults {
   private final int maxVersions;
 
   private final Map<VersionId, TracedVersion> versions = new LinkedHashMap<>();
+
+  // For each piece of stored data, which copies share, and for each content, these two maps hold
+  // the most closely related version that has it.
   private final Map<String, TracedVersion> byStorage = new HashMap<>();
   private final Map<ContentTag, TracedVersion> byContent = new HashMap<>();
 
@@ -62,8 +65,13 @@ final class TraceResults {
   private final Map<ContentTag, Derivation> goneContents = new HashMap<>();
   private final Map<ProducedContent, Derivation> goneResults = new HashMap<>();
 
+  /// Serves the same purpose as `byStorage`, but its key is still known after a version has been
+  /// destroyed.
   private final Map<StoredDataId, Derivation> byStoredData = new HashMap<>();
+
+  /// The traced versions that are outputs of `--each` jobs.
   private final Map<ProducedContent, TracedVersion> outputs = new HashMap<>();
+
   private final Map<VersionId, KeyScope> spared = new HashMap<>();
 
   /// The traced jobs. The ids of all versions that one job writes have a common part
@@ -132,6 +140,7 @@ final class TraceResults {
   private void recordExistingContent(StoredVersion version) {
     if (!version.bucket().system() && version.sizeBytes() > 0) {
       Source source = Source.of(version);
+      // Records from before data format 11 have no mark, so add the identity without it as well.
       existingContents.addAll(
           List.of(ProducedContent.of(source), ProducedContent.of(source.beforeFormat11())));
     }
@@ -195,6 +204,8 @@ final class TraceResults {
   /// @return true if no scan has looked for this content yet
   boolean recordContent(Source source, Derivation versionDerivation) {
     ContentTag content = source.content();
+    // Skip empty content, and content that a traced version already has, unless that version could
+    // equally have come from an unrelated file.
     if (content.sizeBytes() == 0
         || withContent(content).filter(it -> !it.hasAmbiguousOrigin()).isPresent()) {
       return false;

@@ -32,24 +32,29 @@ final class UntracedResults {
   /// - The job wrote one output per input, and only some inputs are related to the erased files.
   ///   The copy has no *mark* (the index of its input), so it could be any of the outputs.
   ///
-  /// In the second case, a copy isn't reported if the search found no relation for an original
-  /// output of that job with the same content, because it can be a copy of that output.
+  /// The second case has an exception. Suppose that a job read `a` and `b`, and `a` is erased. The
+  /// output for `b` is unrelated, so the search didn't find it. A file with the same content as
+  /// that output is taken to be a copy of it, and isn't reported.
   static List<Remain> find(Catalog catalog, ErasureTrace trace) {
     TraceResults results = trace.results();
     record Output(JobId job, ContentTag content, boolean hasProducer) {}
     var versions = new UncheckedVersionLookup(catalog);
     Map<JobId, Boolean> jobRecordExists = new HashMap<>();
+    // The unrelated outputs that a job wrote itself, which the exception above compares with.
     Set<Output> originals = new HashSet<>();
     Map<KeyScope, Output> copies = new LinkedHashMap<>();
     VersionScan.all(catalog)
         .filter(it -> !results.foundExisting(it.id()))
         .forEach(it -> {
+          // Only a job's result, or a complete copy of one, is of interest.
           Optional<Source> result = trace.origins().originalResult(Source.of(it));
           if (result.isEmpty()) {
             return;
           }
           JobId job = result.get().producer().orElseThrow();
           var output = new Output(job, ContentTag.of(it), it.stored().producer().isPresent());
+          // This is the second cause: the version records the job that produced it, but has no
+          // mark. A traced job has `outputs()` only if its outputs are classified one by one.
           boolean inputIsUnknown =
               output.hasProducer
                   && result.get().mark().isEmpty()

@@ -44,6 +44,8 @@ record VersionScan(
   }
 
   private void examine(StoredVersion version) {
+    // A version that is plainly one of the requested files needs no further tracing. For any other,
+    // try each kind of relation, and keep the closest.
     Optional<Derivation> requested = scope.derivation(version);
     Optional<Derivation> derivation =
         requested.equals(Optional.of(ErasureScope.REQUESTED))

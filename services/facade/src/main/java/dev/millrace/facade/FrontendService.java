@@ -123,7 +123,10 @@ public final class FrontendService implements Access, AutoCloseable {
       Supplier<Optional<String>> publicUrl,
       DownloadCounter downloads) {}
 
+  /// Maps each API operation to the code that implements it. Each feature registers its operations
+  /// here with `addTo(handlers)`, which is why many features are created and not kept in a field.
   private final Handlers handlers = new Handlers();
+
   private final Duties duties;
   private final Audit audit;
   private final ResumableUploads uploads;
@@ -222,10 +225,13 @@ public final class FrontendService implements Access, AutoCloseable {
     volunteers.addTo(handlers);
   }
 
+  /// Whether the caller may delete versions permanently, which an administrator can disable.
   private boolean mayDestroy(Caller caller) {
     return !accounts.disabledCapabilities().isDisabledFor(caller, Capability.DESTROY);
   }
 
+  /// Whether a `Deny` statement in an S3 policy may forbid the caller this action on any key in
+  /// `scope`.
   private boolean mayDeny(Caller caller, S3Action action, KeyScope scope) {
     return accounts.mayDeny(caller, action, scope);
   }
@@ -254,8 +260,9 @@ public final class FrontendService implements Access, AutoCloseable {
     return analyses;
   }
 
-  /// Sets up moves. Permissions must be moved before links, because a link works only with its
-  /// creator's permissions.
+  /// Sets up the moving of files and folders. Each participant updates one kind of record that
+  /// refers to the moved files. Permissions must be listed before share links, because a link works
+  /// only with its creator's permissions.
   private Moves addMoves(
       Parts parts,
       Records records,

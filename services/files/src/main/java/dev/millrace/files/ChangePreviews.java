@@ -125,6 +125,9 @@ public final class ChangePreviews {
   /// Runs `changes` against a new forecast for a bucket, and returns the consequences. A caller who
   /// uses a restricted credential (`caller.limit()` is present) doesn't see the consequences that
   /// concern access.
+  ///
+  /// @param undoneMillis the time of the deletion, if the change undoes one. Access that already
+  ///   existed at that time isn't reported as new
   private Forecast collect(
       Caller caller,
       BucketName name,
@@ -147,7 +150,8 @@ public final class ChangePreviews {
   }
 
   /// Returns whether the caller may copy or undelete this file. Only a caller who may make the
-  /// change learns who would gain access.
+  /// change learns who would gain access. An `Arrival` with a source is a copy of that source, and
+  /// one without is a restore from the trash.
   private boolean mayCopyOrUndelete(Caller caller, BucketName bucket, Arrival file) {
     ObjectRef source = file.source().orElse(ObjectRef.current(bucket, file.key()));
     return permissions.may(caller, Right.READ, source.bucket(), source.key().value())

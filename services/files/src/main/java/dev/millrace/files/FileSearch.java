@@ -40,6 +40,7 @@ public final class FileSearch {
   /// The time after which a step returns its matches so far, so that a page can display them.
   private static final Duration STEP_DURATION = Duration.ofMillis(400);
 
+  /// The page size for reading the rest of one key's versions in [#readTrash].
   private static final int HISTORY_ENTRIES = 100;
 
   private final Files files;
@@ -85,6 +86,8 @@ public final class FileSearch {
 
   private Found run(Supplier<List<Match>> shared) {
     boolean complete = scope.map(this::walk).orElseGet(this::walkBuckets);
+    // Files that were shared individually appear in no listing, so add them in the last step of a
+    // search of all buckets.
     if (complete && scope.isEmpty() && !searchesTrash()) {
       shared.get().stream()
           .filter(file -> query.matches(KeyPaths.name(file.path())) && request.accepts(file))
@@ -120,6 +123,8 @@ public final class FileSearch {
     } else if (!position.startsWith(base)) {
       position = base;
     }
+    // Search one page at a time. Once the step's time is up, no further page is requested, so
+    // `next` is empty both then and after the folder's last page.
     ListPage page = read(list);
     while (true) {
       long pageNanos = clock.nanoTime();

@@ -66,6 +66,7 @@ public final class FileUses {
   /// An administrator sees all links, and anyone else sees only their own. A link's `url` is filled
   /// in only for its creator, so its presence shows that the link is the caller's.
   private UseOperations.Uses uses(Caller caller, KeyScope scope) {
+    // The caller needs either permission: DELETE or READ.
     if (!permissions.may(caller, Right.DELETE, scope.bucket(), scope.path())) {
       permissions.require(caller, Right.READ, scope.bucket(), scope.path());
     }

@@ -121,6 +121,7 @@ public final class FolderDeletions implements MoveParticipant {
       if (rename.from().folder()) {
         for (Row<Period> row : records.all(KIND, from)) {
           String to = rename.to() + row.key().substring(from.length());
+          // If the new name already has a record, that record is kept.
           records.change(
               KIND.delete(row.key()), KIND.put(to, records.get(KIND, to).orElse(row).value()));
         }

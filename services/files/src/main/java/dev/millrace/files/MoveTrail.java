@@ -36,6 +36,7 @@ public record MoveTrail(Catalog catalog) {
   /// those that transferred all of a key's versions, and those done by copying the current version.
   /// Returns empty if the file hasn't moved or is deleted.
   public Optional<KeyScope> currentNameIfMoved(StoredVersion version) {
+    // Follow the version from move to move. After a move by copying, continue with the copy's id.
     KeyScope first = KeyScope.of(version.bucket(), version.key());
     KeyScope name = first;
     VersionId id = version.id();
@@ -65,6 +66,8 @@ public record MoveTrail(Catalog catalog) {
         && new KeyHistory(history).trash().stream().map(Listed::version).noneMatch(id::equals);
   }
 
+  /// Returns the first move that took version `id` away from `name` after `afterSequence`. A move's
+  /// sequence number orders it among all moves in the catalog.
   private Optional<MoveRecord> next(KeyScope name, VersionId id, long afterSequence) {
     return movesFrom(name)
         .filter(it -> it.sequence() > afterSequence && it.versions().contains(id))
@@ -86,6 +89,9 @@ public record MoveTrail(Catalog catalog) {
   /// Finds the versions and delete markers that have moved to `name` since the time `millis`, and
   /// returns the name that each had at that time. A version or marker that was created after that
   /// time maps to the name under which it was created.
+  ///
+  /// For example, a file was moved from `a` to `b` at 10:00, and on to `c` at 11:00. The versions
+  /// at `c` map to `a` for the time 9:00, and to `b` for 10:30. Only whole moves are followed.
   Map<VersionId, KeyScope> formerNames(KeyScope name, long millis) {
     Map<VersionId, KeyScope> names = new HashMap<>();
     Set<KeyScope> visited = new HashSet<>();

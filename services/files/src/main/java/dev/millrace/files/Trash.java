@@ -109,6 +109,7 @@ public final class Trash {
   /// Resumes the suspended links to restored files. Links to their parent folders are included,
   /// because restoring one file may complete the restore of its folder.
   private LinkCount resume(Caller caller, Paths paths) {
+    // Either read or delete permission on a path is enough.
     List<KeyScope> scopes =
         FileUses.scopes(paths).stream()
             .map(it ->
@@ -140,6 +141,8 @@ public final class Trash {
     permissions.require(caller, Right.READ, scope.bucket(), scope.path());
   }
 
+  /// Previews a purge without changing anything. The result lists what would happen to each file,
+  /// and gives the time of the latest deletion that it covers, or 0 if the trash is empty.
   private PurgePlan plan(Caller caller, Paths paths) {
     var plan = new ChangePlan.Builder();
     var deletionTimes = new LongSummaryStatistics();
@@ -229,8 +232,9 @@ public final class Trash {
         page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key().value()));
   }
 
-  /// Destroys the trashed versions of one key. The delete marker goes last, so that no version
-  /// reappears. A concurrent restore or upload makes this fail with `INPUT_CHANGED`.
+  /// Destroys the trashed versions of one key, oldest first. The delete marker thus goes last, so
+  /// that no version reappears. A concurrent restore or upload makes this fail with
+  /// `INPUT_CHANGED`.
   private Outcome purgeKey(Caller caller, BucketName bucket, KeyHistory history) {
     Outcome outcome = Outcome.DESTROYED;
     for (Listed entry : history.trash().reversed()) {

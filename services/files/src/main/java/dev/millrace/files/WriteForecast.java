@@ -157,6 +157,7 @@ public final class WriteForecast {
               || person.grants().stream()
                   .filter(it -> target.folder() && it.prefix().startsWith(target.path()))
                   .anyMatch(it -> person.may(Right.READ, bucket, it.prefix()));
+      // Report the person if they can read the results, but can't already read all the sources.
       if (reads
           && (sources.isEmpty()
               || !sources.stream()
@@ -175,6 +176,7 @@ public final class WriteForecast {
     addPolicy();
   }
 
+  /// Reports the people who can read the file `name`, except those who can already read `origin`.
   private void addReaders(KeyScope name, Optional<KeyScope> origin) {
     List<String> before = origin.map(readerLookup()::readersOf).orElse(List.of());
     readerLookup().readersOf(name).stream()
@@ -197,6 +199,7 @@ public final class WriteForecast {
     linksTo(KeyScope.of(bucket, key)).forEach(it -> onConsequence.accept(Consequence.LOSES, it));
   }
 
+  /// Describes the share links that serve a file, either directly or through one of its folders.
   private Stream<String> linksTo(KeyScope file) {
     return file.withAncestors().stream().flatMap(it -> links.getOrDefault(it, List.of()).stream());
   }

@@ -60,6 +60,10 @@ public final class BucketImport {
     this.workers = workers;
   }
 
+  /// Makes up to two passes over the keys, and then handles the settings. The first pass brings
+  /// each key up to date, and the second reports the keys that differ. A real import makes both. A
+  /// `DRY_RUN` makes only the first, and counts the changes instead of making them. A `CHECK` makes
+  /// only the second.
   public void run() {
     if (run.writes()) {
       var _ =

@@ -21,8 +21,9 @@ final class EncodedWords {
 
   private EncodedWords() {}
 
-  /// Decodes a header value. A value that only looks like encoded words, but that no server would
-  /// have needed to encode, is left as it is.
+  /// Decodes a header value. It is treated as encoded words only if they decode to a valid header
+  /// value with a non-ASCII character, because no server would have needed to encode anything else.
+  /// Any other value is taken literally, as UTF-8 if that is valid and otherwise as Latin-1.
   static String decode(String value) {
     return decoded(value)
         .filter(text -> text.chars().anyMatch(c -> c > '~') && HeaderText.valid("name", text))

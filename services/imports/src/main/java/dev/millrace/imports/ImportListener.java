@@ -12,6 +12,8 @@ public interface ImportListener {
     PRESENT,
     /// The version's position in the history, its tags or its lock were corrected.
     REPAIRED,
+    /// A surplus version or delete marker in this store was destroyed, to make the key's history
+    /// match the source.
     REMOVED
   }
 

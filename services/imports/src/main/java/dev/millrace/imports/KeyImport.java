@@ -35,13 +35,15 @@ import java.util.Optional;
 ///
 /// A *null version* is S3's term for an object written without versioning. Its version id is empty
 /// here. The calls of `listener().received(0)` report no progress, but give the listener a chance
-/// to stop the import.
+/// to stop the import. If `run.writes()` is false, changes are reported but not made.
 final class KeyImport implements AutoCloseable {
   private final ImportRun run;
   private final SourceBucket source;
   private final BucketName bucket;
   private final ObjectKey key;
   private final VersionHistoryDiff diff;
+
+  /// The key's newest version or delete marker in Millrace, updated as the steps are applied.
   private Optional<VersionId> current;
 
   /// Reads the history of the key in Millrace.
@@ -122,6 +124,8 @@ final class KeyImport implements AutoCloseable {
     }
   }
 
+  /// Carries out one step. A step that isn't in place is either copied or, if it already has a
+  /// copy, promoted. A copy without an origin was imported by release 0.2.
   private void applyStep(VersionHistoryDiff.Step step) {
     if (!step.inPlace() && step.copy().isEmpty()) {
       add(step.version());

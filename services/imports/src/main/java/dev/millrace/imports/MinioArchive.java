@@ -114,6 +114,8 @@ public record MinioArchive(
     private static ServiceAccount serviceAccount(String id, JsonNode key, JsonNode users) {
       String parent = key.path("parent").asText("");
       JsonNode policy = key.path("sessionPolicy");
+      // A service account is an access key that belongs to a user, its parent. It has all of the
+      // parent's permissions if its own policy is absent, or has neither a version nor statements.
       boolean inheritsParentPolicies =
           !key.hasNonNull("sessionPolicy")
               || (policy.isObject()
@@ -148,6 +150,8 @@ public record MinioArchive(
       return texts;
     }
 
+    /// Reports the users or groups that have policies in `mappings`, but aren't defined in `known`.
+    /// They belong to an external identity provider, and can't be imported.
     private void reportExternalIdentities(String noun, JsonNode mappings, JsonNode known) {
       names(mappings)
           .filter(name -> !known.has(name))

@@ -20,6 +20,9 @@ public final class RemovedBuckets {
     List<String> urls = listed.stream().map(server::url).toList();
     for (Bucket bucket : run.target().files().buckets()) {
       BucketName name = bucket.name();
+      // Report a bucket only if it was imported from this server, and the server lists neither its
+      // name nor the bucket that it came from, which may have another name. `server.url("")` is the
+      // prefix of all the server's bucket URLs.
       if (!name.system()
           && !listed.contains(name.value())
           && source(run, name)

@@ -97,7 +97,8 @@ final class SettingsReader {
             .orElse(List.of()));
   }
 
-  /// Requests and parses a setting. Returns empty if that fails, and adds it to [#unknown].
+  /// Requests and parses a setting. Returns empty if that fails, and adds it to [#unknown]. A
+  /// setting that merely isn't configured is no failure: `parse` then gets an empty element.
   ///
   /// @param parameter the S3 query parameter that selects the setting, as in `GET /BUCKET?cors`
   /// @param root the name of the root element of the XML response

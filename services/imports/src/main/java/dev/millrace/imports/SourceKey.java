@@ -107,6 +107,8 @@ final class SourceKey implements AutoCloseable {
     return entries.hasNext() ? entries.next() : null;
   }
 
+  /// Compares two entries by age. The one that the server marks as the latest is newer. Otherwise
+  /// the modification time decides, and if the times are equal, the entry listed first is newer.
   private static boolean isNewer(Numbered one, Numbered other) {
     if (one.version().latest() != other.version().latest()) {
       return one.version().latest();

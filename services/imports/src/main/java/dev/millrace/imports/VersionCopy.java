@@ -30,7 +30,10 @@ import java.util.Optional;
 /// its ETag can be recomputed from the content, the copy is verified against the ETag. Otherwise,
 /// the version is downloaded twice and the two MD5s are compared.
 ///
+/// @param bucket the Millrace bucket that receives the copy
 /// @param id the id for the copy
+/// @param order the version's identity and time at the source, and the version that must be the
+///   key's newest in Millrace when the copy is stored
 record VersionCopy(
     ImportRun run,
     SourceBucket source,
@@ -94,6 +97,8 @@ record VersionCopy(
   private ObjectInfo readAgain(String md5, Map<String, String> tags, Optional<ObjectLock> lock) {
     try (SourceBody again = open()) {
       ObjectInfo copy = put(again, new Expected(md5, List.of()), tags, lock);
+      // Tell the user what this fallback didn't carry over. Either the source's ETag was replaced,
+      // or it was kept, but without the part sizes from which it could be recomputed.
       if (!copy.etag().equalsIgnoreCase(version.etag())) {
         source.reportOmitted("ETags that are not the MD5 of their object");
       } else if (PartsDigest.isEtag(copy.etag())) {
@@ -111,8 +116,9 @@ record VersionCopy(
         expected.partBytes().isEmpty()
             ? Optional.of(Bytes.copyOf(HexFormat.of().parseHex(expected.etag())))
             : Optional.empty();
-    // Millrace treats versions with equal ETags as equal, so keep the ETag only if it is a real
-    // digest.
+    // Millrace treats versions with equal ETags as equal, so an ETag must be a real digest. Pass
+    // the source's ETag on only if it has the multipart form `MD5-COUNT` (`isEtag`) and ETags
+    // aren't being ignored. Otherwise the copy gets the MD5 of its content.
     Optional<String> etag =
         Optional.of(version.etag()).filter(it -> PartsDigest.isEtag(it) && !run.ignoreEtags());
     var imported = new S3Attributes.Imported(order, etag, expected.partBytes(), lock);

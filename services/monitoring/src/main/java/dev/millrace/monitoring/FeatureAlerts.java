@@ -17,9 +17,10 @@ public final class FeatureAlerts {
   private FeatureAlerts() {}
 
   /// Returns a function that adds these alerts to the ones that `otherAlerts` produces. Both
-  /// functions take the previously reported alerts and return the current ones. While the catalog
-  /// is unavailable, previously reported alerts are kept, so that the other alerts can still be
-  /// sent.
+  /// functions take the previously reported alerts and return the current ones, as messages by key.
+  ///
+  /// If the catalog is unavailable, the function doesn't fail, so that the other alerts can still
+  /// be sent. It then repeats the previously reported alerts, so that none appears to be resolved.
   public static UnaryOperator<Map<String, String>> addedTo(
       Catalog catalog, UnaryOperator<Map<String, String>> otherAlerts) {
     return previouslyReported -> {

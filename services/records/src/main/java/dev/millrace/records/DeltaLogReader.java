@@ -29,6 +29,10 @@ import java.util.function.BiConsumer;
 
 /// Reads the commits and checkpoints of Delta Lake transaction logs, without checking permissions.
 /// Thread-safe. See decision 220.
+///
+/// A Delta table is a folder of Parquet files, plus a log that says which of them are current. A
+/// *commit* is a JSON file with one change, and a *checkpoint* is a Parquet file that sums up the
+/// earlier commits.
 public final class DeltaLogReader {
   private static final long MAX_JSON_BYTES = 32 * ByteUnits.MIB;
   private static final int CACHED_FILES = 50_000;
@@ -104,6 +108,7 @@ public final class DeltaLogReader {
                     Jobs.JobRequest.Reuse.ALLOWED,
                     List.of()))
             .job();
+    // No progress revision exceeds `Long.MAX_VALUE`, so mere progress doesn't end a wait.
     for (int poll = 0; poll < MAX_POLLS && !job.state().ended(); poll++) {
       job = jobs.await(job.id(), Long.MAX_VALUE, POLL_TIME).job();
     }

@@ -27,6 +27,9 @@ import java.util.stream.Stream;
 /// Determines whether individual Parquet files are current parts of a Delta Lake table, by looking
 /// them up in the table's transaction log. This is for SQL queries that don't receive the log as an
 /// input. It checks no permissions. Thread-safe. See `docs/design/programs.md`.
+///
+/// The log consists of numbered *commits*, each a list of *actions* such as adding or removing a
+/// data file. A *checkpoint* sums up all commits up to one version, so that they can be cleaned up.
 public record DeltaTables(
     UncheckedVersionLookup versions, DeltaLogReader reader, BucketName bucket) {
   /// A data file's state according to its table's log. If one commit has two actions for a file,
@@ -141,6 +144,8 @@ public record DeltaTables(
       Set<String> keys,
       Map<String, State> states,
       Consumer<String> mentioned) {
+    // For each setting found so far, whether Millrace supports its value. The log is read newest
+    // first, so `putIfAbsent` keeps the newest setting, and likewise each key's newest state.
     Map<DeltaActions.Setting, Boolean> supported = new EnumMap<>(DeltaActions.Setting.class);
     for (Listed file : log.reversed()) {
       boolean foundAll = states.size() == keys.size();

@@ -11,10 +11,14 @@ import java.util.Base64;
 
 /// A short secret that is stored in a catalog record, encrypted with its own data key.
 ///
+/// It reuses the cipher for file content, treating the secret as a chunk with a single frame. That
+/// cipher needs a chunk id, so every secret uses the placeholder `inlineId(0)`.
+///
 /// @param masterKey the number of the master key that wraps the data key
 /// @param wrappedKey the wrapped data key, in Base64
 /// @param sealed the encrypted secret, in Base64
 public record EncryptedSecret(int masterKey, String wrappedKey, String sealed) {
+  /// The length of the authentication tag, which encryption appends to the secret.
   private static final int TAG_BYTES = EncryptedChunk.ENCRYPTED_FRAME_BYTES - Limits.FRAME_BYTES;
 
   /// Encrypts a secret, whose length must be between one byte and 128 KiB (one encryption frame).

@@ -68,8 +68,10 @@ public record UncheckedVersionLookup(Catalog catalog) {
   }
 
   /// Whether a file was stored, moved here or put in the trash after the user previewed an
-  /// operation. Folder markers never count. Call this after reading the version that you are about
-  /// to act on.
+  /// operation. Call this after reading the version that you are about to act on.
+  ///
+  /// Only the one key `file.path()` is checked, even if it ends in `/`. Such a key counts only if
+  /// its current version has content, so folder markers never count.
   ///
   /// @param cutoff the [CatalogQuery.LastSequence] at the time of the preview; absent if there was
   ///   none

@@ -238,9 +238,12 @@ record ChangedFileQueuer(
         : Stream.of(TrackedFile.of(key));
   }
 
-  /// Queues files. If a file that the ledger already has was moved, its output and its record are
-  /// moved first, and the changes to the ledger are then computed again. A new name is left out if
-  /// the moved file is still part of a job, and is queued later when that move is handled.
+  /// Queues files, by storing a *transition* (the record before and after) for each in the ledger.
+  ///
+  /// A known file may have been moved, say from `a.csv` to `b.csv`. Its output and its record are
+  /// then moved first. That changes the ledger, so the transitions are computed again. If `a.csv`
+  /// is still part of a running job, the move has to wait. In that case `b.csv` is left out here,
+  /// and is queued later when the move is handled.
   ///
   /// @param files the records to store for files that aren't in the ledger yet
   private void queue(List<TrackedFile> files) {

@@ -38,6 +38,8 @@ import java.util.Optional;
 /// `run --each` does. The balancer (job scheduler) skips inputs whose outputs are up to date. An
 /// input can have *companions*: other files that the program needs together with it.
 ///
+/// @param scope the rule's input and output folders, and its selection of files
+/// @param owner the rule's owner, with whose permissions the jobs are submitted
 /// @param pattern a job request that supplies the program and the options for the rule's jobs
 record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pattern)
     implements RuleAction {
@@ -130,12 +132,15 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
     }
   }
 
+  /// Returns a value that stands for what the outputs depend on besides their inputs. The rule
+  /// rechecks all of its files whenever this value changes. It is normally the version id of the
+  /// program's environment archive, or empty if the program has none.
   @Override
   public Optional<String> codeVersions() {
     if (pattern.program().isQuery() && parts.records().isFormatEnabled(FeatureFormat.RELEASE_05)) {
-      // The rule rechecks its files whenever this value changes. For a query, that happens when a
-      // Delta table's log appears or disappears. It also happens after an upgrade from a release
-      // that ignored the log.
+      // For a query, the value says whether the input folder is part of a Delta table. It changes
+      // when the table's log appears or disappears, and after an upgrade from a release that
+      // ignored the log.
       return DeltaNames.enclosingFolders(scope.input().path()).stream()
           .map(root -> new KeyScope(scope.bucket(), root + DeltaNames.LOG))
           .filter(log -> parts.versions().currentVersions(log).findAny().isPresent())
@@ -165,6 +170,8 @@ record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pat
         .anyMatch(file -> !file.key().value().endsWith("/"));
   }
 
+  /// Records the file's companions. If one of them doesn't exist yet, the file waits for it instead
+  /// of staying queued for a job.
   @Override
   public TrackedFile plan(TrackedFile file, StoredVersion current) {
     List<ObjectKey> needed =

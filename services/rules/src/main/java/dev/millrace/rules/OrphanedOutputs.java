@@ -26,6 +26,10 @@ import java.util.stream.Stream;
 /// Finds the orphans of a rule (a folder automation): the outputs that no longer belong to any of
 /// its inputs. It scans the output folder, because each output records which input it was made
 /// from. Each instance serves one request.
+///
+/// An output is identified by its path relative to the rule's output folder. A *tracked* file is an
+/// input for which the rule keeps a record, and an output's *source* is the program and the input
+/// that produced it.
 final class OrphanedOutputs {
   /// The result of a recording that was moved out of the rule's folder.
   record MovedRecording(String output, KeyScope recording) {}
@@ -116,6 +120,8 @@ final class OrphanedOutputs {
   /// outputs, so reading one page of the rule's tracked files shows that most outputs still have an
   /// input. Only the remaining outputs are looked up individually.
   private Stream<OrphanFile> findInPage(List<Listed> page) {
+    // Read the tracked inputs from the first output's stem (the part of its path that it shares
+    // with its input), and compute the output path of each.
     Set<String> tracked =
         names
             .trackedFiles()
@@ -124,6 +130,7 @@ final class OrphanedOutputs {
             .takeWhile(file -> file.key().value().startsWith(scope.input().path()))
             .map(names::outputPathOf)
             .collect(Collectors.toSet());
+    // A file is accounted for if its own path, or a folder above it, is one of those outputs.
     return RuleParts.lookUpConcurrently(
             page.stream()
                 .filter(

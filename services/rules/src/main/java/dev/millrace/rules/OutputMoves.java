@@ -103,6 +103,8 @@ final class OutputMoves {
   /// prediction uses names alone, without checking which outputs exist, because a job may still
   /// store an output before then.
   Stream<Move> laterMoves() {
+    // Take the renames of inputs, and of folders that may contain inputs (`mayRead`). Skip a folder
+    // whose output folder is already being renamed as a whole.
     Stream<Renamed> ofInputs =
         move.renames().stream()
             .filter(
@@ -110,6 +112,8 @@ final class OutputMoves {
             .filter(it -> !isPartOfMove(outputFolderOf(it.from())))
             .flatMap(rename -> eachFile(rename, this::renamesForInput));
     // Leave out the outputs that keep their names, and those that the user's move already covers.
+    // In the predicted moves, permissions follow the files (`false`), and an output stays in place
+    // if its new name is taken (`true`).
     return Stream.concat(ofInputs, move.renames().stream().flatMap(this::renamesForPendingMoves))
         .filter(it -> !it.from().equals(it.to()) && move.newNameOf(it.from()).isEmpty())
         .gather(Gatherers.windowFixed(OutputRelocation.BATCH_OUTPUTS))
@@ -144,6 +148,8 @@ final class OutputMoves {
   /// checking the caller's permissions on the outputs, so the folder must contain nothing but job
   /// outputs of the files being moved.
   private Optional<Renamed> outputFolderRename(Renamed rename) {
+    // The old output folder must contain files, and the new one must be empty and not inside it.
+    // Every version in the old folder must have been made from an input in the moved folder.
     return outputFolderOf(rename.from())
         .filter(from -> !versions.isVacant(from))
         .flatMap(from -> outputFolderOf(rename.to()).map(to -> new Renamed(from, to)))
@@ -241,6 +247,7 @@ final class OutputMoves {
   ///
   /// @param defaultLocations the output's old and new locations, without numbers
   private Optional<Renamed> find(Renamed defaultLocations, Set<VersionId> inputs) {
+    // Try `a.txt`, `a (2).txt` and so on, and stop at the first numbered name that is unused.
     return numbered(defaultLocations.from())
         .takeWhile(place -> place.equals(defaultLocations.from()) || !versions.isVacant(place))
         .filter(place ->

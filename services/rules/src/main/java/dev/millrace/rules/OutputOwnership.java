@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Protects the files in an automation rule's output folder: the rule may replace only what it
 /// produced from the same input, never a user's file or another input's output. Ownership is
-/// decided from the rule's *ledger* (its records of tracked files) and from the job that wrote the
-/// existing output. Each instance serves one round of the rule's work. Thread-safe. See
-/// `docs/design/programs.md`.
+/// decided from the rule's *ledger* and from the *producer*, which is the job that wrote the
+/// existing output. The ledger has one record, a [TrackedFile], for each input. Each instance
+/// serves one round of the rule's work. Thread-safe. See `docs/design/programs.md`.
 final class OutputOwnership {
   /// The subfolder for the outputs of inputs that were moved out of the rule's scope.
   static final String MOVED_OUT_FOLDER = "moved/";
@@ -235,6 +235,7 @@ final class OutputOwnership {
         .anyMatch(job -> job.isPresent() && job.equals(output.stored().producer()))) {
       return true;
     }
+    // An input's label is its path within the input folder, or just its base name for an analysis.
     String label =
         names.program().isPresent() ? scope.path(file.key()) : KeyPaths.name(file.input().value());
     // The second case has three tests. The output must have been made from an input with this
@@ -278,6 +279,7 @@ final class OutputOwnership {
   /// Returns a sample of the files at an input's output location: one for each job or other writer
   /// that has stored files there.
   private List<StoredVersion> oneOutputPerWriter(TrackedFile file) {
+    // The ids of all versions that one job wrote belong to the same `family`.
     Set<Id128> writers = new HashSet<>();
     return files(file)
         .filter(it -> writers.add(JobVersions.family(it.version())))
@@ -285,6 +287,7 @@ final class OutputOwnership {
         .toList();
   }
 
+  /// Lists the current files at an input's output location whose names the rule might write.
   private Stream<Listed> files(TrackedFile file) {
     String output = names.outputPathOf(file);
     if (output.isEmpty()) {

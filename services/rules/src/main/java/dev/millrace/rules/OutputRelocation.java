@@ -70,6 +70,7 @@ final class OutputRelocation {
       if (!moved.file().inJob()) {
         add(moved);
       } else if (action.isInput(moved.file().input()) && staysInput(moved)) {
+        // A job is still running, and both names are inputs. Don't treat the new one as a new file.
         postponed.add(moved.successor().key());
       }
     }
@@ -124,6 +125,7 @@ final class OutputRelocation {
     boolean wasInput = action.isInput(file.input());
     String output =
         wasInput ? ownership.outputPathAfterMove(moved.to().bucket(), successor) : file.output();
+    // Move the output along, unless its path stays the same or no job has produced one yet.
     boolean outputHasExpectedName =
         !wasInput || file.producer().isEmpty() || moveOutput(file, output, staysInput(moved));
     keys.addAll(List.of(file.key(), successor.key()));
@@ -138,7 +140,8 @@ final class OutputRelocation {
                 : Optional.empty()));
     if (staysInput(moved)) {
       // The new name's record takes over the output, unless the output couldn't get the expected
-      // name. An existing record for that name is kept if it has a running job or an output.
+      // name. An existing record for that name is kept if it has a running job or an output. Only
+      // an analysis stores its output path in the record.
       Optional<TrackedFile> existingRecord = trackedFiles.file(successor.key());
       TrackedFile next =
           outputHasExpectedName && file.producer().isPresent()

@@ -57,6 +57,8 @@ final class OutputSources {
 
   private static Optional<OutputSource> of(Producer producer, String path) {
     JobSpec spec = producer.spec();
+    // An analysis job has one output, the result folder that contains the file, and its first input
+    // is the main one. For an `--each` job, find the input whose output is or contains `path`.
     if (spec.program().isAnalysis()) {
       ObjectRef main = spec.inputs().getFirst();
       return Optional.of(AnalysisResults.folderOf(path))

@@ -109,7 +109,8 @@ record RuleDefinitions(RuleParts parts) {
 
   /// Returns the record changes to commit with a new definition. They subscribe the rule to the
   /// change feeds of its buckets. They fail if another definition is committed first, because the
-  /// check for conflicts would then be out of date.
+  /// check for conflicts would then be out of date. To detect that, every definition rewrites the
+  /// single record `DEFINITIONS_LOCK`, and expects the revision that it had before the check.
   ///
   /// @throws MillraceException if the rule conflicts with other rules
   List<RecordChange> changesToAdmit(StoredRule rule) {

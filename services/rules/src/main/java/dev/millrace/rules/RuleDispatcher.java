@@ -94,6 +94,9 @@ record RuleDispatcher(
         });
   }
 
+  /// Returns a file's record after its job has failed without blaming any input. Normally the file
+  /// is queued again with one more setback. A file that was alone in its job instead waits for free
+  /// space if the job exceeded a quota, and otherwise fails once it reaches `MAX_SETBACKS`.
   private TrackedFile setBack(TrackedFile file, int filesOfJob, ErrorMessage why) {
     if (filesOfJob == 1
         && Quota.neededSpace(why).isPresent()
@@ -259,6 +262,8 @@ record RuleDispatcher(
     }
   }
 
+  /// Requeues the files whose quiet period has ended, and records when the next one ends.
+  /// `afterChange` queues any file that isn't in a job.
   private void endQuietTimes() {
     long now = parts.clock().currentMillis();
     if (trackedFiles.progress().quietMillis().filter(end -> end <= now).isPresent()) {
@@ -310,6 +315,9 @@ record RuleDispatcher(
             .toList();
   }
 
+  /// Starts one job for these files, unless the output bucket's quota has no space even for a file
+  /// of one byte. The job is first recorded as not yet submitted, and then its files are marked as
+  /// running. Only after that is it submitted.
   private void start(List<Plan> plans) {
     QuotaCheck.requireWithinQuota(
         parts.catalog(), rule.definition().outputBucket(), () -> StorageUse.ofVersions(1, 1));

@@ -172,6 +172,7 @@ public record RuleParts(
     if (options.prune()) {
       require(owner, Right.DELETE, scope.output());
     }
+    // `replaces()` means that the bucket's versioning is off or suspended.
     if (options.eachVersion()
         && catalog.query(new CatalogQuery.GetBucket(rule.bucket())).settings().replaces()) {
       throw MillraceException.invalid(

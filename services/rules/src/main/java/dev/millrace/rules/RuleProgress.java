@@ -73,6 +73,7 @@ record RuleProgress(
   /// The key in `counts` for incomplete files that are waiting for quota, from format 11 on.
   private static final String WAITING_FOR_QUOTA = "NO_ROOM";
 
+  /// A job to which the rule has assigned files, and whether it has been submitted yet.
   record Batch(JobId job, boolean submitted) {}
 
   /// Whether a problem is [#OUTAGE]. The records of earlier releases have only its text.

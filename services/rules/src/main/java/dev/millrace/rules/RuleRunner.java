@@ -77,6 +77,8 @@ public final class RuleRunner {
     }
   }
 
+  /// Runs one step of a rule, and stores the problem that blocks the rule, or clears the stored
+  /// problem if nothing does. `trackedFiles` holds the state of each of the rule's input files.
   private void step(StoredRule rule) {
     TrackedFileStore trackedFiles = parts.trackedFiles(rule);
     // If the rule is edited from now on, the commits of `trackedFiles` will fail. This check
@@ -93,7 +95,8 @@ public final class RuleRunner {
       problem = work(rule, trackedFiles);
     } catch (MillraceException e) {
       // These errors end only this step: for example, another process has committed first. Any
-      // other error is recorded as the rule's problem.
+      // other error is recorded as the rule's problem. All retryable errors are recorded with the
+      // same message, `OUTAGE`, which says that the rule will retry.
       if (e.code() == ErrorCode.PRECONDITION_FAILED
           || e.code() == ErrorCode.INTERRUPTED
           || e.code() == ErrorCode.BUSY) {
@@ -136,6 +139,9 @@ public final class RuleRunner {
     var ownership = new OutputOwnership(parts, rule, trackedFiles, action);
     var dispatcher = new RuleDispatcher(parts, rule, trackedFiles, action, ownership, owner);
     var recomputation = new Recomputation(parts, rule, trackedFiles, action);
+    // Even a paused rule notes that an upgrade has changed its program, queues changed files and
+    // records finished jobs. Only an active rule goes on to queue the outputs of the old program
+    // version for recomputation, and to submit jobs.
     recomputation.begin();
     new ChangedFileQueuer(parts, rule, trackedFiles, action, ownership, owner).run();
     dispatcher.collect();

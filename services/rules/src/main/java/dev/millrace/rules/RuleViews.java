@@ -26,6 +26,12 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /// Builds the status and details of rules (folder automations) for display to users. Thread-safe.
+///
+/// A rule learns of new files from a bucket's change feed, and then tracks a state for each one.
+/// Besides `QUEUED`, `RUNNING`, `DONE` and `FAILED`, a file can be `INCOMPLETE` (it must wait, for
+/// example for a companion file or for quota) or `OUTDATED` (it changed while its job was running).
+/// The status counts as waiting both the `QUEUED` and `INCOMPLETE` files, and the inputs in the
+/// feed that the rule hasn't read yet.
 record RuleViews(RuleParts parts) {
   RuleStatus status(StoredRule rule) {
     // Read the change feed before the rule's progress. A change that the rule is processing right
@@ -61,8 +67,11 @@ record RuleViews(RuleParts parts) {
                       "store: it was restored from a backup, and is paused: run 'millrace backup resume'")
                   .with(ErrorInfo.REASON, "store-paused"));
     }
+    // A file that may still be growing waits for a quiet period. This is when the first one ends.
     Optional<Long> quietEndMillis =
         progress.count(State.INCOMPLETE) > 0 ? progress.quietMillis() : Optional.empty();
+    // The rule counts as working if it is waiting for a move in its folders or for quota, or has
+    // anything to do: a scan, a job, a file whose quiet period is over, a summary or new changes.
     boolean moving = parts.isMoving(rule);
     boolean working =
         moving
@@ -136,6 +145,7 @@ record RuleViews(RuleParts parts) {
       return RuleState.PAUSED;
     }
     if (problem.isPresent()) {
+      // A rule that is only waiting for an unresponsive node isn't shown as blocked.
       return RuleProgress.isOutage(problem.get()) ? RuleState.WORKING : RuleState.BLOCKED;
     }
     return working ? RuleState.WORKING : RuleState.IDLE;

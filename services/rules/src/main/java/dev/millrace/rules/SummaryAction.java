@@ -125,6 +125,7 @@ record SummaryAction(EachAction each) implements RuleAction {
         existingSummary
             .flatMap(it -> it.stored().producer())
             .flatMap(each.parts().versions()::specOfOriginalJob);
+    // Refuse to replace a file that wasn't produced by a summary query.
     if (existingSummary.isPresent()
         && producingJob
             .flatMap(spec -> InputQuery.of(spec.program()))
@@ -141,6 +142,7 @@ record SummaryAction(EachAction each) implements RuleAction {
             .limit(MAX_FILES)
             .map(file -> new ObjectRef(scope.bucket(), file.input(), file.version()))
             .toList();
+    // A list that was cut off at the limit isn't filtered, so that it stays too long for the job.
     List<ObjectRef> inputs = files.size() < MAX_FILES ? withoutRemoved(files) : files;
     if (inputs.isEmpty() && existingSummary.isPresent()) {
       throw invalid("the rule has no files left: delete the summary, or store a file");

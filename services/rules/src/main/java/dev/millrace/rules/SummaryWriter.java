@@ -39,8 +39,9 @@ import java.util.function.Predicate;
 record SummaryWriter(RuleParts parts, StoredRule rule) {
   /// The record of the last attempt to write the summary files.
   ///
-  /// @param outcomes the value of the outcome counter in [RuleProgress] at that time. The files are
-  ///   out of date when the counter differs
+  /// @param outcomes the value of the outcome counter in [RuleProgress] at that time. The counter
+  ///   increases whenever one of the rule's input files enters or leaves the done or failed state,
+  ///   so the summary files are out of date when it differs from this value
   /// @param failure why the files couldn't be written
   /// @param errorInfo the code and details of `failure`, stored from data format 13 on
   record Written(long outcomes, Optional<String> failure, Optional<ErrorInfo> errorInfo) {

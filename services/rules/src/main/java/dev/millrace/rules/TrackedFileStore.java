@@ -33,7 +33,8 @@ final class TrackedFileStore {
   static final Kind<TrackedFile> FILES =
       new Kind<>("rule-file", TrackedFile.class, Kind.Access.NONE);
 
-  /// A copy of each file record that isn't done, keyed by `RULE/STATE/KEY` or `RULE/JOB/KEY`.
+  /// A copy of each file record that isn't done. The key is `RULE/JOB/KEY` while a job is
+  /// processing the file, and `RULE/STATE/KEY` otherwise.
   static final Kind<TrackedFile> BY_STATE =
       new Kind<>("rule-file-by-state", TrackedFile.class, Kind.Access.NONE);
 
@@ -54,8 +55,13 @@ final class TrackedFileStore {
   }
 
   private final Records records;
+
+  /// The rule's id, which is `RULE` in the keys above.
   private final String id;
+
   private final String instanceId;
+
+  /// The rule's progress record, as this instance last read it.
   private Row<RuleProgress> row;
 
   TrackedFileStore(Records records, StoredRule rule, IdSource ids) {
@@ -152,6 +158,7 @@ final class TrackedFileStore {
       }
       changes.addAll(transitionChanges);
       bytes += RecordChange.valueBytes(transitionChanges);
+      // Update the number of files in each state: remove the old record, and add the new one.
       next = transition.before().isPresent() ? next.plus(transition.before().get(), -1) : next;
       next = transition.after().isPresent() ? next.plus(transition.after().get(), 1) : next;
     }

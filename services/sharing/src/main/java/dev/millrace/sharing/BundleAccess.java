@@ -43,6 +43,7 @@ final class BundleAccess implements PublicLinks.OpenLink {
   BundleAccess(List<LinkAccess> all) {
     anyMember = all.stream().findFirst().orElseThrow(LinkErrors::unknownLink);
     Map<String, Integer> numbers = new HashMap<>();
+    // Collect all virtual folders first, so that no member can take one of their paths.
     for (LinkAccess member : all) {
       for (String folder = KeyPaths.parent(member.about().name() + "/");
           !folder.isEmpty();
@@ -52,6 +53,8 @@ final class BundleAccess implements PublicLinks.OpenLink {
     }
     for (LinkAccess member : all) {
       String name = member.about().name() + (member.about().folder() ? "/" : "");
+      // Try `notes.txt`, then `notes (2).txt` and so on, until a path is free. `numbers` holds the
+      // last number that was tried for each name.
       String uniqueName;
       do {
         uniqueName = KeyPaths.numbered(name, numbers.merge(name, 1, Integer::sum));

@@ -123,6 +123,8 @@ record Bundles(Links links, FileLinks fileLinks, Records records) {
     for (Target target : targets) {
       String name = target.shownName();
       String uniqueName;
+      // The first use of a name gets the number 1, which leaves it unchanged. Later uses become
+      // `a (2).txt` and so on, skipping any such name that another target had from the start.
       do {
         uniqueName = KeyPaths.numbered(name, numbers.merge(name, 1, Integer::sum));
       } while (!uniqueName.equals(name) && originalNames.contains(uniqueName));

@@ -214,6 +214,8 @@ public final class FileLinks {
   /// @param history the key's versions, newest first
   private static boolean wasDeleted(List<Listed> history, VersionId id, long sharedMillis) {
     Set<ContentTag> newerContents = new HashSet<>();
+    // The loop goes back in time. `deleted` is set while it is below a deletion that it hasn't
+    // found to be undone. `newerContents` holds the contents seen above that deletion.
     boolean deleted = false;
     for (Listed entry : history) {
       if (entry.deleteMarker()) {

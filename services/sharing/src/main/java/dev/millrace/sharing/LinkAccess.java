@@ -384,7 +384,8 @@ final class LinkAccess implements PublicLinks.OpenLink {
     @Override
     public void writeTo(OutputStream sink) {
       if (link.terms().limit().isEmpty()) {
-        // A request from the first byte is counted, and `resumed()` is then always false.
+        // A request that starts after the first byte resumes a download, and isn't counted. For any
+        // other request, the right side of `||` counts a new download and evaluates to false.
         begin(part().offset() > 0 || countRequest(LinkAccess::countUnresumableDownload).resumed());
         write(object::writeTo, sink);
         return;

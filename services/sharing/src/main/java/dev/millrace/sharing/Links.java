@@ -218,7 +218,8 @@ public final class Links {
   }
 
   /// Counts the distinct links in a list returned by [#activeLinks], in which a link to several
-  /// files appears once for each file.
+  /// files appears once for each file. The members of a bundle share one secret, which identifies
+  /// the bundle.
   public int countDistinctLinks(List<Link> activeLinks) {
     return (int)
         activeLinks.stream()
@@ -243,7 +244,9 @@ public final class Links {
   /// @param byQuota whether a quota allows less than the link's own limits
   public record FullLink(Link link, Optional<Long> refusedMillis, boolean byQuota) {}
 
-  /// Returns the upload links that have rejected a file, or that are full but haven't expired.
+  /// Returns those of the caller's recent upload links that have rejected a file, or that are full
+  /// but haven't expired. A link is full when it has reached its own limits (its `Allowance`), or
+  /// the lower limits that a quota leaves it.
   public Stream<FullLink> fullUploadLinks(Caller caller) {
     return uploadLinks(caller)
         .flatMap(row -> {
@@ -440,6 +443,8 @@ public final class Links {
     }
     long now = parts.clock().currentMillis();
     Optional<String> passwordHash = request.password().flatMap(this::hashPassword);
+    // A term that is absent from the request keeps its old value. A lifetime or limit of 0, or an
+    // empty password, removes the term.
     return update(
         request.id(),
         () -> {

@@ -45,6 +45,7 @@ record StoredLink(
   /// The index of links by account, newest first.
   static final Kind<OfUser> BY_USER = new Kind<>("link-of-user", OfUser.class, Kind.Access.GRANTS);
 
+  /// The index of links by the file or folder that they point to.
   static final Kind<FileIndex.Entry> BY_FILE =
       new Kind<>("link-of-file", FileIndex.Entry.class, Kind.Access.GRANTS);
 
@@ -56,6 +57,7 @@ record StoredLink(
   enum BundleRole {
     /// The record that the token opens. Its own target is never served.
     HEAD,
+    /// The record for one of the files or folders that the link offers.
     MEMBER
   }
 
@@ -80,6 +82,7 @@ record StoredLink(
   /// The file or folder that a link points to.
   ///
   /// @param bucketId prevents the link from leading into a later bucket with the same name
+  /// @param version empty for the newest version, and for a folder
   /// @param name the name that visitors see instead of the last part of the path
   /// @param suspendedOver while the link is suspended by a deletion, the digest of the files that
   ///   it served
@@ -113,6 +116,8 @@ record StoredLink(
   }
 
   /// The settings that the link's creator can change.
+  ///
+  /// @param limit the maximum number of downloads, or empty for no limit
   record Terms(Optional<Long> expiresMillis, Optional<Long> limit, Optional<String> passwordHash) {}
 
   /// Returns the link's key in [#BY_USER]. The time is inverted so that newer links sort first.

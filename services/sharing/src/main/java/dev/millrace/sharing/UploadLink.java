@@ -41,6 +41,9 @@ import java.util.stream.Stream;
 /// A file is charged to the allowance before its first byte is read, so that concurrent uploads
 /// can't exceed the allowance together. The charge is refunded if nothing was stored.
 ///
+/// Calls to the store are wrapped in `LinkErrors.hidingNames`, which replaces any error message
+/// that could reveal a name to the visitor.
+///
 /// @param id the link's id
 /// @param granted the link's allowance when the request began: its limits (`mostFiles` and
 ///   `mostBytes`), and the amounts already used (`files` and `bytes`)
@@ -82,7 +85,8 @@ record UploadLink(
   }
 
   /// Returns a link's allowance with its limits lowered to what the storage quotas still permit.
-  /// The amounts already used stay the same.
+  /// The amounts already used stay the same. For example, if 3 of a link's 10 files are used and
+  /// the quota permits 2 more, the limit becomes 5.
   static Allowance withinQuota(Catalog catalog, StoredLink.Target target, Allowance linkAllowance) {
     StorageUse remainingQuota = QuotaCheck.remainingQuota(catalog, target.bucket());
     return new Allowance(

@@ -218,7 +218,8 @@ public final class OpenIdProvider {
       throw WebTokens.refusal("it belongs to another sign-in");
     }
     // Don't keep a refresh token that expires with the user's session at the provider. It would be
-    // rejected after every working day.
+    // rejected after every working day. A token counts as such if the response gives it a lifetime
+    // and doesn't grant offline access, or if the provider doesn't offer offline access at all.
     boolean endsWithSession =
         response.number("refresh_expires_in", 0) > 0 && !response.text("scope").contains(OFFLINE);
     var person = person(withUserInfo(claims, response));

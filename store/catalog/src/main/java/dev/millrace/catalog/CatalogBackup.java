@@ -42,8 +42,9 @@ public interface CatalogBackup {
     record Gone() implements Since {}
   }
 
-  /// Returns the log's current lineage. A lineage and an index together identify a checkpoint or an
-  /// entry.
+  /// Returns the log's current lineage, which identifies one history of the log. A restore or a
+  /// rebuild starts a new history that may reuse indexes, so it takes both a lineage and an index
+  /// to identify a checkpoint or an entry.
   Lineage lineage();
 
   /// Writes a checkpoint of the current state to `folder`, which must not exist.

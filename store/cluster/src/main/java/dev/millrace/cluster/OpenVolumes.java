@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /// Leases volumes to writers on a standalone node. A volume is a group of chunks stored on the same
 /// nodes, and it is open while it accepts new chunks. This class keeps a few volumes open for each
-/// storage policy. Thread-safe if its random generator is.
+/// storage policy. A volume's *members* are the nodes that store it, and *sealing* a volume closes
+/// it to writes. Thread-safe if its random generator is.
 ///
 /// After a restart, it reuses the volumes that the catalog lists as open. New volumes are created
 /// on demand, on the nodes that [VolumePlacement] chooses.

@@ -46,9 +46,10 @@ final class ChunkSender {
     int plainBytes = sized.position().plainBytes();
     ChunkWriteRetries retries = new ChunkWriteRetries(plainBytes);
     while (true) {
-      // Avoid slow nodes only while no node has failed. The leader avoids either all the listed
-      // nodes or none. If the list contained both slow and failed nodes, the leader might be unable
-      // to avoid them all, and choose a failed node again.
+      // The cluster's leader chooses the volume, and is asked to avoid the nodes that have failed.
+      // Until one has failed, it is asked to avoid slow nodes instead, unless the chunk is small.
+      // The two lists aren't combined, because the leader avoids either all the listed nodes or
+      // none. It might be unable to avoid a longer list, and choose a failed node again.
       Set<NodeId> avoid =
           retries.nodesToAvoid().isEmpty() && plainBytes > ReplicaWriter.MAX_DIRECT_BYTES
               ? replicaWriter.latencies().slowMembers(Clock.system().nanoTime())
@@ -62,6 +63,8 @@ final class ChunkSender {
                   placement.id(), plainBytes, placement.recovery(), sized.buffer(), encryptedBytes),
               sized.fill(),
               cipher);
+      // If the writer has only this one chunk (`sole`) and it is small, it may be sent in a batch
+      // with other writers' chunks.
       List<MemberFailure> failures =
           sized.position().sole()
               ? replicaWriter.putSingleChunkFile(placement.volume(), chunk, retries.timeoutNanos())

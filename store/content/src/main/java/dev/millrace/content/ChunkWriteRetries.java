@@ -87,6 +87,7 @@ final class ChunkWriteRetries {
       if (cause == Cause.CHUNK) {
         throw failure.reason();
       }
+      // Avoid a member after a disk or node failure, unless the node was merely busy.
       if (cause == Cause.DISK || (cause == Cause.NODE && shouldReportToLeader(failure))) {
         avoid.add(failure.member());
       }

@@ -63,7 +63,7 @@ public final class CopySources {
   }
 
   /// Returns the version that a body is read from, or an empty list if it isn't read from a
-  /// version.
+  /// version. `taking` records how many of that version's bytes are copied.
   static List<Source> of(Catalog catalog, ObjectStore.Body body) {
     return body.source().stream()
         .map(from -> source(catalog, from).taking(body.lengthBytes().orElse(from.sizeBytes())))

@@ -63,6 +63,7 @@ public final class EncryptedChunks {
     int encryptedBytes = EncryptedChunk.encryptedLength(chunk.plainBytes());
     byte[] buffer = pool.acquire(Math.min(frames, BufferPool.Size.MEDIUM.frames()));
     try {
+      // A chunk consists of separately encrypted frames. Read as many at a time as fit in `buffer`.
       int step = BufferPool.Size.of(buffer).frames();
       for (int frame = 0; frame < frames; frame += step) {
         int offset = frame * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
@@ -82,8 +83,8 @@ public final class EncryptedChunks {
     }
   }
 
-  /// Stores a chunk on all members of an open volume. If any member fails, throws the first
-  /// failure.
+  /// Stores a chunk on all members of an open volume, which are the nodes that hold its copies or
+  /// shards. If any member fails, throws the first failure.
   public void put(Volume volume, EncryptedChunk chunk) {
     throwFirstFailure(replicaWriter.put(volume, chunk, TIMEOUT_NANOS));
   }
@@ -91,7 +92,8 @@ public final class EncryptedChunks {
   /// Stores a batch of small chunks at the members of a volume.
   public void putAll(Volume volume, ChunkBatch batch) {
     if (volume.striped()) {
-      // Send the chunks concurrently, so that they share disk syncs.
+      // On an erasure-coded volume, each chunk is written separately. Send the chunks concurrently,
+      // so that they share disk syncs.
       batch.chunks().stream()
           .gather(
               Gatherers.mapConcurrent(8, chunk -> replicaWriter.put(volume, chunk, TIMEOUT_NANOS)))

@@ -167,6 +167,8 @@ public final class EncryptedContentStore implements ContentStore {
 
   @Override
   public ContentReader open(Stored stored, List<Volume> volumes, Bytes customerKey) {
+    // Check the customer's key here, and then remove the details that demand it. Otherwise
+    // `transfers.open` would refuse the version, as it does for a reader that supplied no key.
     stored.details().encryption().require(Optional.of(customerKey));
     return transfers.open(
         stored.with(ObjectDetails.NONE),

@@ -181,11 +181,13 @@ final class EncryptedContentWriter implements ContentWriter {
   /// @param restBytes the bytes that the stream has left, up to the size of a full chunk
   private void beginEarly(int restBytes) {
     Size size = Size.of(EncryptedChunk.frameCount(restBytes));
+    // The number of permits that a chunk of this size must hold.
     int held = size.frames() > Size.MEDIUM.frames() ? size.frames() : 0;
     if (held > 0 && parts.earlyFrames().tryAcquire(held)) {
       try {
         beginEarly(size, restBytes, held);
       } finally {
+        // Give the permits back if no buffer was available. Otherwise `endEarly` returns them.
         parts.earlyFrames().release(earlyChunk == null ? held : 0);
       }
     }

@@ -297,6 +297,8 @@ public final class GatewayPlans implements Plans {
     for (int i = 0; i < chunks.size(); i++) {
       ChunkPosition position = chunks.get(i).position();
       boolean last = i == chunks.size() - 1;
+      // The two flags mark the writer's last chunk and the file's last chunk. They are the same
+      // here, because one client writes the whole file.
       if (!position.equals(new ChunkPosition(i, offset, position.plainBytes(), last, last))) {
         return false;
       }

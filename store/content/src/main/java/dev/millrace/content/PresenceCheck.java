@@ -57,6 +57,7 @@ final class PresenceCheck {
 
   /// Returns a chunk's size and header, retrying while members are busy or unreachable.
   ChunkInfo findWithRetries(ChunkId chunk) {
+    // The argument is the number of bytes that an attempt transfers, and a check transfers none.
     RetryPolicy retries = new RetryPolicy(0);
     while (true) {
       Set<ErrorCode> failures = EnumSet.noneOf(ErrorCode.class);

@@ -10,6 +10,9 @@ import java.util.concurrent.FutureTask;
 
 /// A read that runs in the background. The buffer that it fills may be reused only after [#finish]
 /// has returned.
+///
+/// The data goes into that buffer, so the read's result is only its outcome: empty on success, or
+/// else a failure of type `T`. An exception from the read is treated as a bug.
 final class ReadAhead<T> {
   private final FutureTask<Optional<T>> task;
 

@@ -71,8 +71,8 @@ final class ReplicaWriter {
   /// @return the members that failed. The other members may have stored the chunk
   /// @throws MillraceException CANCELLED if the writer abandons the chunk
   List<MemberFailure> put(Volume volume, OutgoingChunk chunk, long timeoutNanos) {
-    // In a cluster, stream a chunk that is large or is still being filled. A `ChunkChain` does that
-    // for erasure-coded (striped) volumes too, although their shards aren't forwarded.
+    // In a cluster, use a `ChunkChain` for a chunk that is large, or whose data is still arriving.
+    // For an erasure-coded (striped) volume, it streams the shards without any forwarding.
     int maxDirectBytes = volume.striped() ? 2 * MAX_DIRECT_BYTES : MAX_DIRECT_BYTES;
     return nodes.isCluster() && (chunk.plainBytes() > maxDirectBytes || !chunk.fill().isComplete())
         ? new ChunkChain(this, volume, chunk, timeoutNanos).run()
@@ -149,6 +149,7 @@ final class ReplicaWriter {
       Thread.ofVirtual().name("millrace-put").start(put);
     }
     puts.getFirst().run();
+    // Wait for all of them. Each failure also records whether its member is another process.
     List<MemberFailure> failures = new ArrayList<>();
     for (int i = 0; i < puts.size(); i++) {
       NodeId member = members.get(i);

@@ -51,6 +51,7 @@ final class RewriteAwareReader implements ContentReader {
 
   @Override
   public void transferTo(long position, long length, OutputStream sink) {
+    // Count the bytes already delivered, so that a retry continues after them.
     Counted counted = new Counted(sink);
     runWithReopen(
         () -> reader.transferTo(position + counted.bytes, length - counted.bytes, counted));

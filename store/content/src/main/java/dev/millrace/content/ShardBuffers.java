@@ -8,10 +8,12 @@ import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 
-/// A set of buffers for encoding or decoding shards, taken from a process-wide budget. The budget
-/// is separate from that for chunk buffers, because a writer requests shard buffers while holding
-/// chunk buffers. A caller acquires everything it needs at once, so it can't deadlock. An instance
-/// isn't thread-safe, but any number may exist.
+/// A set of buffers for encoding or decoding shards, the pieces into which erasure coding divides a
+/// chunk of a file. The buffers count against a process-wide memory budget until they are closed.
+///
+/// Two rules prevent deadlock. A caller acquires all the shard buffers that it needs at once. Also,
+/// the budget is separate from that for chunk buffers, because a writer requests shard buffers
+/// while holding chunk buffers. An instance isn't thread-safe, but any number may exist.
 final class ShardBuffers implements AutoCloseable {
   private static final int BUDGET_BYTES =
       Math.clamp(
@@ -29,6 +31,8 @@ final class ShardBuffers implements AutoCloseable {
     int rounded =
         Math.ceilDiv(length, EncryptedChunk.ENCRYPTED_FRAME_BYTES)
             * EncryptedChunk.ENCRYPTED_FRAME_BYTES;
+    // A request that exceeds the whole budget is charged just the whole budget. Otherwise it would
+    // wait forever.
     this.heldBytes = Math.min(BUDGET_BYTES, count * rounded);
     this.arrays = new byte[count][];
     FREE_BYTES.acquireUninterruptibly(heldBytes);
@@ -40,6 +44,8 @@ final class ShardBuffers implements AutoCloseable {
     }
   }
 
+  /// Reuses the most recently released buffer if it has exactly this length. Otherwise that buffer
+  /// is dropped, and a new one is allocated.
   private static byte[] take(int length) {
     SoftReference<byte[]> idle = IDLE.pollFirst();
     byte[] array = idle == null ? null : idle.get();

@@ -18,7 +18,10 @@ import java.util.stream.IntStream;
 /// encrypted, and each data shard is a run of consecutive frames.
 final class ShardFeed extends OutgoingChunk.Part {
   private final Stripe stripe;
+
+  /// The shard's position in the stripe. The data shards come first, and then the parity shards.
   private final int index;
+
   private final int dataShards;
 
   /// One frame for each data shard, and one for parity. Allocated on first use.
@@ -33,6 +36,7 @@ final class ShardFeed extends OutgoingChunk.Part {
 
   @Override
   public ChunkId id() {
+    // A shard has its chunk's local number, in a separate volume for this position in the stripe.
     return source.id().in(new Shard(source.id().volume(), stripe.policy(), index).stored());
   }
 
@@ -71,6 +75,7 @@ final class ShardFeed extends OutgoingChunk.Part {
       Arrays.fill(scratch[shard], data.remaining(), length, (byte) 0);
       data.get(scratch[shard], 0, data.remaining());
     }
+    // Computing a parity shard is the same operation as restoring it from the data shards.
     StripeCoder.restore(
         stripe.policy(),
         IntStream.range(0, dataShards).toArray(),

@@ -182,6 +182,7 @@ final class StripeRead {
           reads.add(
               new FutureTask<>(
                   () -> {
+                    // A shard that ends within or before the span is padded with zeros.
                     if (span.bytesOf(index) == 0 || read(span, index, inputs[slot])) {
                       Arrays.fill(
                           inputs[slot], Math.min(length, span.bytesOf(index)), length, (byte) 0);

@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Creates the readers and writers that move content between this process and the volumes. It holds
-/// no keys: each caller supplies a [ContentAccess]. Thread-safe.
+/// Creates the readers and writers that move content between this process and the storage nodes.
+/// Content is stored as encrypted chunks, in groups called *volumes*. This class holds no keys:
+/// each caller supplies a [ContentAccess]. Thread-safe.
 public final class Transfers {
   private final Clock clock;
   private final ChunkReads reads;
@@ -114,6 +115,7 @@ public final class Transfers {
     return new LeasedChunkAllocator(placing, writeSpec, access);
   }
 
+  /// Returns the cache of the volumes' catalog records, which say which nodes store each volume.
   VolumeMap rows() {
     return placing.map();
   }

@@ -82,6 +82,8 @@ final class VersionCopies {
       Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
       shortfall = leases.shortfall(target.policy(), manifest.volumes());
       if (shortfall.isPresent() && !toleratesShortfall(target, shortfall.get())) {
+        // The last four arguments mean: piece 0, never stored inline in the catalog, no MD5, and
+        // the write may succeed with fewer copies than the policy's target.
         VersionWriteSpec writeSpec =
             new VersionWriteSpec(bucket, key, id, content.newDataKey(), 0, false, false, false);
         ContentReader reader =
@@ -128,7 +130,8 @@ final class VersionCopies {
   }
 
   /// Returns the content for a copy of `from`, shared if possible and otherwise rewritten. The
-  /// caller must commit it on the condition that the source still exists.
+  /// caller must set the copy's own metadata and details, and commit it on the condition that the
+  /// source still exists.
   Stored shareOrRewrite(StoredVersion from, BucketName bucket, ObjectKey key, VersionId id) {
     Stored source = from.stored();
     if (!(source.content() instanceof Content.Chunked(Manifest manifest))) {
@@ -193,6 +196,7 @@ final class VersionCopies {
         reader.read(at, block, 0, length);
         writer.write(block, 0, length);
       }
+      // `true` marks this as the version's last piece. The whole copy is written as one piece.
       return writer.finish(true).content();
     } finally {
       transfers.release();

@@ -16,6 +16,9 @@ final class Allocation {
   static void apply(Handle file, int mode, long offset, long length, LongSupplier freeBytes) {
     long sizeBytes = file.stat().sizeBytes();
     long end = offset + length;
+    // Without the `KEEP_SIZE` flag, the mode is 0 for a plain allocation, which writes nothing.
+    // Punching a hole and zeroing a range both overwrite the existing part of the range with zeros.
+    // Finally, the file grows to `end`, unless `KEEP_SIZE` is set.
     int action = mode & ~FALLOC_FL_KEEP_SIZE;
     if (action != FALLOC_FL_PUNCH_HOLE && end - sizeBytes > freeBytes.getAsLong()) {
       throw Errno.ENOSPC.errnoException();

@@ -75,9 +75,11 @@ public final class BlockCache {
   @GuardedBy("this")
   private final Map<Key, Block> blocks = new LinkedHashMap<>(16, 0.75f, true);
 
+  /// The buffers of dropped blocks, kept for reuse.
   @GuardedBy("this")
   private final Deque<byte[]> free = new ArrayDeque<>();
 
+  /// The number of blocks that are still being fetched.
   @GuardedBy("this")
   private int pendingBlocks;
 
@@ -179,7 +181,10 @@ public final class BlockCache {
     /// The index after the last block that has been prefetched.
     private long aheadEnd;
 
+    /// Whether the run is long enough for prefetching, so that this reader counts in
+    /// `sequentialReaders`.
     private boolean streaming;
+
     private boolean closed;
 
     Reader(long sizeBytes, Source source, int prefetchAfterBlocks) {
@@ -229,6 +234,8 @@ public final class BlockCache {
       return block;
     }
 
+    /// Extends the current sequential run to block `index`, or starts a new run there if the reader
+    /// has jumped further than reordered requests can explain.
     @GuardedBy("BlockCache.this")
     private void trackSequentialRun(long index, int reorderToleranceBlocks) {
       if (Math.abs(index - highest) > reorderToleranceBlocks) {
@@ -258,6 +265,8 @@ public final class BlockCache {
       long share = Math.clamp(capacity / (2L * sequentialReaders), 2, MAX_PREFETCH_BLOCKS);
       long halfWindowBlocks = Math.min(highest - first, share / 2);
       long from = Math.max(aheadEnd, highest + 1);
+      // Fetch nothing if half a window has already been requested ahead of the reader, or if the
+      // pending blocks would then take more than half of the cache.
       if (from > highest + halfWindowBlocks || pendingBlocks + halfWindowBlocks > capacity / 2) {
         return List.of();
       }

@@ -73,6 +73,8 @@ final class FileHandles {
 
     @Override
     public long copyFrom(FileTree.Handle source, long offset, long length) {
+      // Copy by referring to the source's stored data, without transferring any bytes. If that
+      // isn't possible, ENOTSUP tells the caller to read and write the bytes itself.
       if (!(source instanceof Reading reading)) {
         throw ENOTSUP.errnoException();
       }
@@ -98,6 +100,7 @@ final class FileHandles {
 
     @Override
     public void flush() {
+      // Unlike `sync`, this doesn't store a file that has only been created or truncated.
       save(file::flush);
     }
 

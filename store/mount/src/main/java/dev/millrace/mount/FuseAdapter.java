@@ -278,11 +278,16 @@ final class FuseAdapter implements FuseOperations {
         : run(path, () -> handle(file).resize(sizeBytes));
   }
 
+  /// jFUSE has no callback for this operation, so `OperationTable` calls it directly. The same goes
+  /// for [#copyRange], [#hardLink] and [#mknod].
   int fallocate(String path, int mode, long offset, long length, long handle) {
     return run(path, () -> Allocation.apply(handle(handle), mode, offset, length, tree::freeBytes));
   }
 
   /// Implements `copy_file_range` for a range that has the same offset in both files.
+  ///
+  /// @param from the handle number of the source file
+  /// @param to the handle number of the target file
   int copyRange(String path, long from, long to, long offset, long length) {
     return resultOrErrno(
         path,

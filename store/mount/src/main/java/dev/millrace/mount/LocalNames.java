@@ -17,7 +17,8 @@ import java.util.function.Supplier;
 
 /// Tracks the names that a mount shows even if the store doesn't list them: files that are open,
 /// and folders that the user created but couldn't store or may not list. It also counts the
-/// references to each open file. Thread-safe.
+/// references to each open file. A file that is deleted while it is open (`removed()`) is tracked
+/// until its last reference is released, but no longer appears in listings. Thread-safe.
 final class LocalNames {
   private static final int MAX_FOLDERS = 200_000;
 
@@ -85,7 +86,8 @@ final class LocalNames {
         || !foldersUnder(folder).isEmpty();
   }
 
-  /// Adds the local names in a folder to those of the store.
+  /// Adds the local names in a folder to `names`, the store's listing of that folder. A deeper path
+  /// contributes its first component: in the folder `a`, the file `a/b/c` adds the subfolder `b`.
   synchronized void addTo(Map<String, Entry.Kind> names, String folder) {
     int start = folder.isEmpty() ? 0 : folder.length() + 1;
     under(folder)

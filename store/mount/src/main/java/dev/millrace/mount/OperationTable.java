@@ -128,6 +128,8 @@ final class OperationTable {
     return adapter.fallocate(text(path), mode, offset, length, handle(file));
   }
 
+  /// Implements `copy_file_range`. Only a copy to the same offset, without flags, is supported.
+  /// `from` and `to` point to the `fuse_file_info` of the two files.
   long copyRange(
       MemorySegment from,
       long fromOffset,

@@ -57,6 +57,8 @@ public final class AnyNodeChunks implements ChunkService {
     return chunk;
   }
 
+  /// Asks the storage nodes in turn, until one has returned a whole copy, or enough erasure-coded
+  /// shards have arrived to reconstruct the chunk.
   private EncryptedChunk fetch(ChunkId id) {
     MillraceException missing =
         new MillraceException(

@@ -173,6 +173,8 @@ public final class CatalogCopier {
     lastStepNanos = clock.nanoTime();
     logBytesAtLastStep = backup.executedBytes();
     long changes = changeCount.getAsLong();
+    // Even if nothing has changed, check occasionally whether a lost copy or an erasure calls for a
+    // new checkpoint. `findLastCopy` sets `checkpointDue` if a copy has been lost.
     if (lastStepNanos - lastLossCheckNanos >= LOSS_CHECK_INTERVAL.toNanos()) {
       lastLossCheckNanos = lastStepNanos;
       if (content.losses().anyMayBeLost()) {
@@ -187,8 +189,8 @@ public final class CatalogCopier {
       findLastCopy();
       checkpointDue |= needsCheckpointAfterErasure();
     }
-    // The usual case is the last condition, which copies the log. It calls for a checkpoint only if
-    // some of the entries have already been purged.
+    // Usually no checkpoint is due, and the last condition copies the log. If that fails because
+    // some of the entries have already been purged, a checkpoint is copied after all.
     if (checkpointDue
         || logCopies >= LOG_COPIES_PER_CHECKPOINT
         || logBytes > Math.max(LOG_BYTES_PER_CHECKPOINT, checkpointBytes)

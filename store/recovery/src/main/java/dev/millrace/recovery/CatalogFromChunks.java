@@ -103,6 +103,7 @@ public final class CatalogFromChunks {
   /// not have been freed yet.
   private void repeatErasures(Path rebuilt, Progress found) {
     ErasedCopies erased = ErasedCopies.find(parts);
+    // A damaged copy of the list of erasures is reported as one more unreadable version.
     found.unreadable += erased.damaged() ? 1 : 0;
     if (!erased.list().isEmpty()) {
       try (RaftCatalog catalog = RaftCatalog.open(parts.config(rebuilt))) {
@@ -114,12 +115,18 @@ public final class CatalogFromChunks {
   /// What a rebuild has found so far.
   private static final class Progress {
     private final Set<BucketName> buckets = new HashSet<>();
+
+    /// The lineages of the catalog backups that were found among the chunks. A lineage identifies
+    /// one history of the catalog, and includes its generation number.
     private final Set<Lineage> lineages = new HashSet<>();
+
     private long versions;
     private long incomplete;
     private long unreadable;
   }
 
+  /// Adds a recovered version to the new catalog, if its bytes can be read. A backup of an earlier
+  /// catalog isn't added: only its lineage is recorded.
   private void add(Salvaged salvaged, CatalogRebuild rebuild, Progress found) {
     if (salvaged.bucket().equals(BucketName.CATALOG)) {
       CatalogCopy.of(salvaged).ifPresent(copy -> found.lineages.add(copy.name().lineage()));

@@ -41,8 +41,11 @@ import java.util.stream.Stream;
 /// Each restore starts a new history of the log, called a *lineage* (see `Lineage`). A lineage's
 /// generation number, which the code calls its *life*, is higher than that of all earlier ones.
 ///
-/// Copies are ordered by their position in the log ([CopyHistory]). When a copy turns out to be
-/// damaged, it is left out, and a new plan is made from the others.
+/// Copies are ordered by their position in the log ([CopyHistory]). A position (`Place`) is a
+/// lineage and an entry's index in it. A *plan* selects a checkpoint (its `base`) and the log
+/// copies that follow it without a gap. A plan `omits` a copy if that copy has requested entries
+/// that the plan can't reach. When a copy turns out to be damaged, it is left out, and a new plan
+/// is made from the others.
 ///
 /// To find the copies, this class first reads only the chunks whose ids carry the [CatalogTag].
 /// Older releases didn't tag their copies, so if an untagged copy may matter, it then reads the
@@ -183,6 +186,8 @@ public final class CatalogRecovery {
   /// copies can't run with format 9. An older untagged copy that the plan needed would show up as a
   /// gap.
   private boolean taggedCopiesSuffice(CopyHistory tagged, Plan plan) {
+    // The plan stops where its chain of copies ends, or at the requested entry if that comes first.
+    // `FeatureFormat.INDEXES` is format 9.
     Place end = new Place(plan.base().name().lineage(), Math.min(plan.end(), plan.throughIndex()));
     return tagged.copies().noneMatch(plan::omits)
         && tagged.last(copy -> !copy.isCheckpoint() && copy.end().compareTo(end) <= 0).stream()

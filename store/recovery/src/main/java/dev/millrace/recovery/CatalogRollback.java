@@ -62,7 +62,8 @@ public final class CatalogRollback {
       count =
           catalog.read(view ->
               ReferencedChunkCheck.count(view, chunk -> parts.disks().stat(chunk).isPresent()));
-      // Store the backup copy.
+      // Store the backup copy. The copier runs only once, so its count of catalog changes is a
+      // constant 0.
       new CatalogCopier(
               new CatalogCopier.Places(
                   catalog, catalog, parts.contents().apply(catalog), parts.ids()),

@@ -76,7 +76,9 @@ final class ChunkScan {
     return disks.volumes().stream().map(VolumeUsage::id).sorted();
   }
 
-  /// Lists the tagged chunks that follow `after` in its volume.
+  /// Lists the tagged chunks that follow `after` in its volume. The tag is a prefix of the id
+  /// within the volume, so tagged chunks are adjacent in the listing. To get all of them, pass
+  /// `CatalogTag.before`, which is the id just below that range.
   static Stream<ChunkId> tagged(Disks disks, ChunkId after) {
     return chunks(disks, after.volume(), after).takeWhile(CatalogTag::isOn);
   }

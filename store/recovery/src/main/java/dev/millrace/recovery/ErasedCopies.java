@@ -21,6 +21,9 @@ record ErasedCopies(ErasedList list, boolean damaged) {
 
   static ErasedCopies find(RecoveryParts parts) {
     List<VersionSalvage.Salvaged> copies = new ArrayList<>();
+    // The list is stored as a file next to the catalog's backup copies, whose chunks have a tag in
+    // their ids. Without a catalog, its versions are found by scanning the disks for tagged chunks
+    // and reassembling (salvaging) files from them. Versions that lack a chunk are ignored.
     try (VersionSalvage salvage =
         parts.scan().salvage(ChunkScan.Scope.TAGGED, BucketName.CATALOG::equals)) {
       salvage.assemble(

@@ -31,7 +31,8 @@ final class LaterVolumes {
   }
 
   /// Adds a closed volume to the restored catalog for every unknown volume number, up to the
-  /// highest that was found.
+  /// highest that was found. The catalog numbers new volumes consecutively, so even a number that
+  /// no node holds needs a volume, or the later volumes would get the wrong numbers.
   ///
   /// @param anyNode the node to record as the holder of a volume of which nothing was found
   void addTo(Catalog restored, NodeId anyNode) {

@@ -12,8 +12,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Encodes and decodes the log entries in a copy. Entries follow one another, with big-endian
-/// numbers. There is no checksum, because the copy's authenticated encryption protects it.
+/// Encodes and decodes a *log copy*: a range of the catalog's log entries that is backed up into
+/// the volumes, so that a lost catalog can be recovered. Entries follow one another, with
+/// big-endian numbers. There is no checksum, because the copy's authenticated encryption protects
+/// it. Each entry has this layout:
 ///
 /// ```
 /// 0    index (8 bytes)

@@ -13,8 +13,9 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.Precondition;
 import java.util.Optional;
 
-/// Stores the content of versions that the cluster's catalog has lost as new files. The content
-/// gets new chunks, because its old volume numbers may have been reused.
+/// Recovers file versions that exist only in an old catalog, which the cluster has since replaced.
+/// Each version's content is read from its old chunks and stored as a new file. The content is
+/// copied to new chunks, because the numbers of its old volumes may have been reused.
 ///
 /// @param lost a content store that reads the old chunks without using the catalog
 public record LostFiles(ContentStore lost, Files files) {

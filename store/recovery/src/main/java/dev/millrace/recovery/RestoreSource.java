@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves a node's chunks and their headers to a master that is restoring the catalog. Thread-safe.
+/// Serves a node's chunks and their headers to a master that is restoring the catalog (the metadata
+/// database). The master lists the headers page by page, in the order of chunk ids, and passes the
+/// last id that it received as `after`. Thread-safe.
 ///
 /// @param catalog the folder of this node's catalog, which may be missing
 public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
@@ -94,6 +96,8 @@ public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
   /// catalog's backup copies. If there are none, it returns one other header instead, because the
   /// caller must learn of every volume.
   private Stream<ChunkInfo> taggedHeaders(VolumeId volume, ChunkId after) {
+    // The tag is part of the chunk id, so a volume's tagged chunks form one range of ids. Start
+    // just before that range, or at `after` if the caller has already got further.
     ChunkId before = CatalogTag.before(volume);
     List<ChunkInfo> tagged =
         ChunkScan.tagged(disks, after.compareTo(before) > 0 ? after : before)
@@ -119,8 +123,8 @@ public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
   }
 
   private EncryptedChunk chunk(ChunkId id) {
-    // The caller may not know that the chunk is erasure-coded, so return this node's shard in that
-    // case.
+    // An erasure-coded chunk is stored as shards, which have ids of their own. The caller may not
+    // know that. So if the chunk itself isn't here, look for a shard of it in each local volume.
     ChunkId stored =
         disks.contains(id)
             ? id

@@ -157,6 +157,7 @@ final class VersionSalvage implements AutoCloseable {
               || recovery.extent() != extent
               || recovery.offset() != offset;
       extents.add(new Extent(claim.chunk(), claim.plainBytes()));
+      // `lastPiece` is set only in the last extent of the last piece.
       ended = recovery.lastPiece();
       piece += recovery.lastExtent() ? 1 : 0;
       extent = recovery.lastExtent() ? 0 : extent + 1;

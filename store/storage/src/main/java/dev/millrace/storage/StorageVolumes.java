@@ -46,6 +46,9 @@ import org.slf4j.LoggerFactory;
 /// and sealing a volume, copying its chunks from another node (*pull*), reconstructing them from
 /// shards (*rebuild*), and listing its intact chunks (*census*). The *inventory* summarises all the
 /// node's disks and volumes. Thread-safe.
+///
+/// A volume's *epoch* is the version number of its catalog entry. Commands carry it so that the
+/// disks can reject writes that were meant for an older state of the volume.
 public final class StorageVolumes implements VolumeService {
   private static final Logger LOG = LoggerFactory.getLogger(StorageVolumes.class);
 
@@ -153,6 +156,7 @@ public final class StorageVolumes implements VolumeService {
     DiskThreads.run(() -> store.advanceEpoch(volume, new VolumeEpoch(epoch, false)));
   }
 
+  /// Copies chunks from the node `from`, and returns those of which neither node has a good copy.
   @Override
   public ChunkSet pull(VolumeId volume, long epoch, ChunkSet chunks, NodeId from) {
     ChunkService localChunks = DiskThreads.wrap(new StorageNode(node, store));
@@ -202,6 +206,7 @@ public final class StorageVolumes implements VolumeService {
     }
   }
 
+  /// Reconstructs the chunks that aren't intact on this node, and returns those that it couldn't.
   @Override
   public ChunkSet rebuild(VolumeId volume, long epoch, ChunkSet chunks, List<VolumePart> sources) {
     ChunkService localChunks = DiskThreads.wrap(new StorageNode(node, store));

@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Merges volumes that exist on two disks of the same node. This happens when a repair copied a
-/// volume to one disk while the other was absent. Either copy may have chunks that the other lacks.
+/// Merges volumes (groups of chunks that are stored together) that exist on two disks of the same
+/// node. This happens when a repair copied a volume to one disk while the other was absent. Either
+/// copy may have chunks that the other lacks.
 public final class VolumeMerge {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeMerge.class);
 
@@ -81,6 +82,7 @@ public final class VolumeMerge {
     long unreadable = 0;
     target.open(volume, epoch.number());
     try {
+      // `pull` returns the chunks that it couldn't copy.
       for (ChunkSet part : chunks.parts(Limits.PAGE_ENTRIES)) {
         unreadable += target.pull(volume, epoch.number(), part, node).size();
       }

@@ -138,6 +138,8 @@ final class VolumeOrders implements Registration {
                 }));
   }
 
+  /// Runs `work` with a permit of the volume's disk. No permit is needed if the node has only one
+  /// disk, or if no disk holds the volume.
   private <A> A withDiskPermit(VolumeId volume, Supplier<A> work) {
     Optional<Semaphore> diskPermits =
         disks

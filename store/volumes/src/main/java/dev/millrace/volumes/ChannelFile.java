@@ -181,6 +181,9 @@ final class ChannelFile implements SegmentFile {
     }
   }
 
+  /// Runs an operation, and repeats it on a new channel whenever an interrupt of any thread closes
+  /// the channel. This thread's interrupt flag is cleared in the meantime and restored at the end,
+  /// because a set flag would close each new channel at once.
   private <T> T run(Operation<T> operation) throws IOException {
     boolean interrupted = Thread.interrupted();
     try {

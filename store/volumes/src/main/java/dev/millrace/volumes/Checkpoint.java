@@ -37,7 +37,8 @@ final class Checkpoint {
   private record State(VolumeIndex.View view, IndexManifest manifest, boolean sync) {}
 
   /// Saves the index if it has changed and the volume is healthy. A failure is logged, and the
-  /// changes stay in memory. The caller must hold none of the volume's locks except `maintenance`.
+  /// changes stay in memory. The caller must hold none of the volume's locks except `maintenance`,
+  /// which a compaction or scrub holds.
   void save() {
     volume.runLock.lock();
     try {
@@ -80,6 +81,8 @@ final class Checkpoint {
   }
 
   private @Nullable State captureState() {
+    // Every change to the volume holds the read lock of `changing`. Taking the write lock therefore
+    // waits for the changes in progress, and blocks new ones.
     volume.changing.writeLock().lock();
     try {
       volume.context.unsaved().remove(volume);

@@ -21,6 +21,8 @@ final class Deleter {
 
   void delete(ChunkId chunk) {
     long local = chunk.local();
+    // The lock isn't held while the tombstone is written, so the chunk may move to another location
+    // in the meantime. In that case, start again with its new location.
     while (true) {
       Location location;
       volume.lock.lock();

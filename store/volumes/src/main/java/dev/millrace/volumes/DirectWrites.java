@@ -68,6 +68,7 @@ final class DirectWrites implements AutoCloseable {
     if (!aligned) {
       return;
     }
+    // Round down to whole pages.
     int length = source.remaining() & -ALIGNMENT_BYTES;
     if (writeAll(source.slice(source.position(), length), position)) {
       source.position(source.position() + length);
@@ -75,6 +76,8 @@ final class DirectWrites implements AutoCloseable {
   }
 
   private boolean writeAll(ByteBuffer pages, long position) {
+    // Clear the interrupt flag until the write is over, because a pending interrupt would close the
+    // channel. If the channel is closed anyway, the next write opens a new one.
     boolean interrupted = Thread.interrupted();
     try {
       FileChannel open = open();

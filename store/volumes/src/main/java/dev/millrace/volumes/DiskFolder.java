@@ -39,6 +39,10 @@ record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
   /// An open disk folder and the lock held on it.
   record Opened(DiskFolder folder, AutoCloseable lock) {}
 
+  /// Locks a disk's folder, and checks that its identity file lists `owner` as the disk's node.
+  ///
+  /// @param create whether a missing or empty folder is initialized as a new disk. If false, a
+  ///   folder without an identity file is reported as a disk that isn't mounted
   static Opened open(DiskIo io, Path path, NodeId owner, IdSource ids, boolean create) {
     try {
       boolean hasIdentityFile = io.exists(path.resolve(IDENTITY));

@@ -46,6 +46,9 @@ import org.slf4j.LoggerFactory;
 /// volumes/<id>/<n>.run      index entries (IndexPage)
 /// volumes/<id>/epoch        the current epoch (VolumeEpoch)
 /// ```
+///
+/// A *volume* is a group of chunks that are stored on the same nodes. Its *epoch* increases
+/// whenever those nodes change. Writes carry an epoch, so that outdated writers can be rejected.
 public final class DiskStore implements ChunkStore {
   private static final Logger LOG = LoggerFactory.getLogger(DiskStore.class);
 

@@ -218,6 +218,8 @@ final class IndexFile {
     };
   }
 
+  /// Returns a record's position and its fingerprint, which is the chunk's id within the volume
+  /// (`local`) XOR the record's sequence number.
   static IndexManifest.LastRecord lastRecord(
       Segment segment, long offset, long local, long sequence) {
     return new IndexManifest.LastRecord(

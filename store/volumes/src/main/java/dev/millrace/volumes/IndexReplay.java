@@ -45,6 +45,7 @@ final class IndexReplay implements AutoCloseable {
 
   @GuardedBy("volume.lock")
   private void addRecord(Segment segment, RecordHeader header) {
+    // Count the record as a change that the saved index doesn't include yet.
     volume.context.unsaved().add(volume, header.extentBytes());
     IndexManifest.LastRecord last = IndexFile.lastRecord(segment, header);
     if (last != null) {
@@ -138,6 +139,9 @@ final class IndexReplay implements AutoCloseable {
     }
   }
 
+  /// Reads the sorted entries one chunk at a time, separates each chunk's records from its
+  /// tombstones, and passes them to [#decide]. The resulting index changes are spilled to the disk
+  /// too whenever they become too many.
   @GuardedBy("volume.lock")
   private void decideAll() throws IOException {
     Entries all = merged();

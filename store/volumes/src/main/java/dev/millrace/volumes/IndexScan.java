@@ -121,6 +121,8 @@ final class IndexScan {
     }
   }
 
+  /// Takes a snapshot of the index. It has all the index's files, but only enough of the in-memory
+  /// changes to list `chunks` chunks, starting at the id `from`.
   private VolumeIndex.View view(long from, int chunks) {
     volume.lock.lock();
     try {
@@ -148,6 +150,7 @@ final class IndexScan {
       for (IndexRun run : view.runs()) {
         sources.add(from == 0 ? run.all() : run.cursorNear(from));
       }
+      // Keep the newest entry for each id. `false` leaves out the ids that have been deleted.
       return reading.from(Entries.newest(sources, false));
     } catch (IOException e) {
       throw volume.indexDamaged(e);

@@ -22,6 +22,9 @@ record Location(long sequence, long segment, long offset, RecordLayout layout) {
             new RecordLayout(entry.plainBytes(), entry.recoveryBytes()));
   }
 
+  /// Returns the index entry for this location.
+  ///
+  /// @param local the chunk's number within its volume
   IndexEntry entry(long local) {
     return new IndexEntry(
         local,

@@ -22,6 +22,7 @@ final class RealDisk implements DiskIo {
   public int inodeKey(Path path) throws IOException {
     try {
       int key = Objects.hashCode(Files.readAttributes(path, BasicFileAttributes.class).fileKey());
+      // This file exists, so its hash must not be mistaken for `NO_FILE`.
       return key == NO_FILE ? 1 : key;
     } catch (NoSuchFileException _) {
       return NO_FILE;

@@ -79,6 +79,8 @@ final class SegmentSet {
     forgetNeedlessTombstones();
   }
 
+  /// Stops counting the tombstones that refer to a segment that no longer exists. They have nothing
+  /// left to delete, and count as garbage from then on.
   private void forgetNeedlessTombstones() {
     segments.forEach(segment -> segment.forgetTombstonesFor(target -> get(target) == null));
   }
@@ -125,6 +127,8 @@ final class SegmentSet {
     }
   }
 
+  /// Whether a segment receives no new records, has no write in progress, and has no chunk that has
+  /// reserved space in it but isn't in the index yet.
   boolean isInactiveAndIdle(Segment segment) {
     return active != segment && segment.extentTracker.idle() && segment.unpublishedChunks == 0;
   }

@@ -6,6 +6,8 @@ import java.util.List;
 
 /// Usage statistics for a chunk store.
 ///
+/// @param liveBytes the size of the records of the chunks that still exist
+/// @param garbageBytes the size of the obsolete records that compaction hasn't removed yet
 /// @param appends the number of chunks appended since the store was opened
 /// @param syncs the number of `fdatasync` calls since the store was opened
 public record StoreUsage(

@@ -186,6 +186,7 @@ final class VolumeIndex {
     }
   }
 
+  /// Adds a chunk to the chunk count and the live bytes if `sign` is 1, or subtracts it if -1.
   private void account(@Nullable Location at, int sign) {
     if (at == null) {
       return;
@@ -211,6 +212,7 @@ final class VolumeIndex {
   /// enough to fill the page. Deletions don't count toward that limit.
   View view(long from, int chunks) {
     int[] left = {chunks};
+    // `left[0]` is how many more live chunks are wanted. An array lets the lambda change it.
     return new View(
         changes.tailMap(from, true).values().stream()
             .takeWhile(entry -> entry.isDeletion() ? left[0] > 0 : left[0]-- > 0)

@@ -65,6 +65,7 @@ final class VolumeOpener {
   /// @return whether the index should be saved at once
   @GuardedBy("volume.lock")
   private boolean build(boolean withIndex) throws IOException {
+    // Load the volume's epoch, the number with which it rejects outdated writers.
     Damage epochFileDamage = volume.admission().load();
     if (epochFileDamage != null) {
       damage.add(epochFileDamage);
@@ -195,6 +196,10 @@ final class VolumeOpener {
     }
   }
 
+  /// Adds the records that the saved index lacks to `replay`, and repairs unfinished writes. If the
+  /// repair fails, the volume still opens, but is read-only.
+  ///
+  /// @param indexedLengthBytes how much of the segment the saved index covers, or 0 if none
   @GuardedBy("volume.lock")
   private void recover(Segment segment, long indexedLengthBytes, IndexReplay replay)
       throws IOException {

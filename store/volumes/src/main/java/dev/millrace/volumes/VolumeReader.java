@@ -13,7 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and lists a volume's chunks. It is safe to use while chunks are being appended, moved and
-/// deleted.
+/// deleted. Each chunk is a record in one of the volume's data files (*segments*), and a compaction
+/// may move it to another segment at any time.
 final class VolumeReader {
   private final DiskVolume volume;
 
@@ -21,6 +22,8 @@ final class VolumeReader {
     this.volume = volume;
   }
 
+  /// Reads and verifies some of a chunk's *frames*, the blocks in which it is encrypted, and copies
+  /// them to the start of `target`. Returns the number of bytes read.
   int read(ChunkId chunk, int firstFrame, int frameCount, byte[] target) {
     return readRecord(
         chunk,

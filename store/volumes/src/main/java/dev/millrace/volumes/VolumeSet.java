@@ -85,6 +85,10 @@ final class VolumeSet {
     }
   }
 
+  /// Opens a volume.
+  ///
+  /// @param withIndex whether to try the saved index first. If this is false, or that index is
+  ///   damaged, the index is rebuilt from the volume's data files
   private Opened open(VolumeId id, boolean withIndex) {
     DiskVolume volume = new DiskVolume(id, folder.volumePath(id), context);
     try {

@@ -3,13 +3,15 @@ package dev.millrace.volumes;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.volume.VolumeEpoch;
 
-/// Usage statistics for one volume.
+/// Usage statistics for one volume, which is a group of chunks that are stored on the same nodes.
+/// Each chunk is a record in one of the volume's files.
 ///
-/// @param liveBytes the size of the live records
-/// @param garbageBytes the size of the dead records that haven't been compacted away. Much of it
-///   may already be holes in the files
+/// @param liveBytes the size of the records that are still in use
+/// @param garbageBytes the size of the dead records that haven't been compacted away. Much of this
+///   space may already have been returned to the file system, as holes in the files
 /// @param damagedChunks the number of chunks that a read or scrub found damaged, and that haven't
 ///   been repaired or deleted
+/// @param epoch the version of the volume's list of nodes, as this node knows it
 public record VolumeUsage(
     VolumeId id,
     long chunks,

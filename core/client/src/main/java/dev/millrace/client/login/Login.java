@@ -96,7 +96,7 @@ public record Login(URI server, String user, BearerToken token) {
     LoginFiles.write(home.resolve(FILE), new TreeMap<>(entries));
   }
 
-  /// Removes the file.
+  /// Removes the file. `LoginFiles.write` deletes a file when it is given no entries.
   public static void remove(Path home) {
     LoginFiles.write(home.resolve(FILE), Map.of());
   }

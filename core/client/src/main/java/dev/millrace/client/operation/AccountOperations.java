@@ -100,8 +100,11 @@ public final class AccountOperations {
 
   /// A session or a personal token, without its secret.
   ///
+  /// @param session true for a session, and false for a personal token
   /// @param label the name that a token's creator gave it, or the program that started a session
+  /// @param address the network address of the client that signed in or created the token
   /// @param current whether the current request was made with this credential
+  /// @param limit restricts a token to some of its account's permissions; absent if it has them all
   public record Credential(
       String id,
       String user,

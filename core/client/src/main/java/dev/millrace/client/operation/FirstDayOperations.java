@@ -27,6 +27,8 @@ public final class FirstDayOperations {
 
   /// Confirms that the key file has been backed up. Fails with PRECONDITION_FAILED if `keyNumber`
   /// is not the current key.
+  ///
+  /// @param hideList whether to dismiss the setup checklist as well
   public record KeySaved(int keyNumber, boolean hideList) {}
 
   public static final Operation<None, FirstDay> STATE =

@@ -14,7 +14,8 @@ import java.util.Optional;
 
 /// Declares the API operations for profiles, invitations, two-factor authentication, and signing in
 /// by OpenID Connect. In a cluster that is being upgraded from release 0.2, changes fail with
-/// UNSUPPORTED until the upgrade is finished.
+/// UNSUPPORTED until the upgrade is finished. `withPassword()` marks an operation as confidential,
+/// because it carries a password or another secret.
 ///
 /// Three ways of signing in take more than one call:
 ///

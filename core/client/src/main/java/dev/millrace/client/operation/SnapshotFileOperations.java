@@ -37,9 +37,9 @@ public final class SnapshotFileOperations {
   /// @param replace whether a file in an unversioned bucket may be permanently replaced
   /// @param choices absent to replace differing files and also restore moved ones
   /// @param cutoff the moment of the restore's preview (see [PreviewOperations.Cutoff]). Files in
-  ///   the store that changed after it are kept and reported. A preview checks the files that are
-  ///   identical to the snapshot's for damage. A dry run with a cutoff only repeats an earlier
-  ///   preview, so it skips that check
+  ///   the store that changed after it are kept and reported. The cutoff also affects a dry run.
+  ///   Without one, the dry run is a new preview, and checks for damage in the files that appear
+  ///   identical to the snapshot's. With one, it only repeats a preview, so it skips that check
   public record GetFiles(
       Optional<String> snapshot,
       String from,

@@ -12,6 +12,7 @@ public final class UploadOperations {
   ///
   /// @param id also the version id that the finished file gets
   /// @param offsetBytes the number of bytes that are durably stored
+  /// @param metadata the tus `Upload-Metadata` header: a list of names with Base64 values
   /// @param expiresMillis when the upload is discarded, unless more data arrives
   public record Upload(
       String id,

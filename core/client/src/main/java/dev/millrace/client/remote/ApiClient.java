@@ -404,8 +404,8 @@ final class ApiClient implements NodeDispatcher {
   static MillraceException connectFailure(String address, IOException e) {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
       if (cause instanceof MillraceException refusal) {
-        // Mark the failure as `NotConnected`. Nothing was sent to a server whose certificate was
-        // refused, so the call can safely go to another server.
+        // Mark an ACCESS_DENIED refusal as `NotConnected`. Nothing was sent to the server, so the
+        // call can safely go to another one. Any other refusal is returned unchanged.
         return refusal.code() == ErrorCode.ACCESS_DENIED
             ? new MillraceException(
                 refusal.code(), String.valueOf(refusal.getMessage()), new NotConnected(e))

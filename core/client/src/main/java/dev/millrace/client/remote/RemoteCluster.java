@@ -38,6 +38,7 @@ final class RemoteCluster implements ClusterAdmin {
   @Override
   public Optional<ClusterStatus> status() {
     JsonObject json = api.json(Call.of("GET", Target.of(ApiNames.CLUSTER)));
+    // A standalone node's response has no list of nodes.
     return json.has("nodes") ? Optional.of(ClusterJson.status(json)) : Optional.empty();
   }
 

@@ -189,7 +189,8 @@ public final class ConnectionPool implements AutoCloseable {
     return borrowed.stream().anyMatch(connection -> connection.transferredWithin(time));
   }
 
-  /// Ends all connections. Running calls fail, and later ones connect again.
+  /// Closes all connections, but leaves the pool open. Running calls fail. Later calls connect
+  /// again, once [#RECONNECT_PAUSE_NANOS] has passed.
   public synchronized void breakAll() {
     noConnectUntilNanos = Clock.system().nanoTime() + RECONNECT_PAUSE_NANOS;
     idle.forEach(entry -> entry.connection.close());

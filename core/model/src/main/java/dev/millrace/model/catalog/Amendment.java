@@ -12,11 +12,13 @@ public sealed interface Amendment {
     }
   }
 
+  /// Replaces the S3 access control list, which is text that only the S3 endpoint interprets.
   record Acl(String acl) implements Amendment {}
 
   /// Replaces the retention.
   ///
   /// @param retention absent to remove it
+  /// @param bypassGovernance whether the change may weaken a retention in S3's governance mode
   record Retain(Optional<ObjectLock.Retention> retention, boolean bypassGovernance)
       implements Amendment {}
 

@@ -17,7 +17,11 @@ import java.util.List;
 /// INPUT_CHANGED if a version that the step read has been destroyed. Repeating the command returns
 /// the same job.
 ///
+/// @param report the step's exit status, output streams and file changes
 /// @param firstId a fresh id. Copies and delete markers get consecutive ids, starting with it
+/// @param node the node that ran the step
+/// @param history the task attempts to record in the job's history
+/// @param notes remarks for the user, which are stored with the job
 public record PublishStep(
     JobId id,
     StepReport report,

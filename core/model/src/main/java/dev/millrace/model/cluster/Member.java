@@ -13,7 +13,7 @@ import java.util.Set;
 ///   informational
 /// @param generation increases by one each time the node starts
 /// @param standing whether the node is in normal service, or is being drained of its data
-/// @param liveness whether the leader is hearing from the node
+/// @param liveness whether the leader is hearing from the node. `OPEN` means that it is
 /// @param tlsKey the DER-encoded public key that all the node's certificates share, or empty if
 ///   unknown
 @SuppressWarnings("InlineMeSuggester") // the deprecated constructors will never be removed

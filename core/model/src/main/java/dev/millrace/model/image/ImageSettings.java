@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 
-/// The settings that a worker needs to run a command in an image. They are the first entry of the
-/// image's archive, encoded as UTF-8 `name=value` fields that each end with a NUL byte.
+/// The settings that a worker needs to run a command in a container image. Millrace stores an image
+/// as a gzipped tar archive, and the settings are its first entry. They are encoded as UTF-8
+/// `name=value` fields that each end with a NUL byte.
 ///
 /// @param architecture the CPU architecture as Docker names it, such as `amd64`
 /// @param variables the image's `Env`, in order
@@ -57,7 +58,8 @@ public record ImageSettings(
     command = List.copyOf(command);
   }
 
-  /// Reads the settings from the start of a stored environment.
+  /// Reads the settings from the start of a stored environment, which is an archive of the software
+  /// that a command runs in. Only some environments are images.
   ///
   /// @param head the first [#HEAD_BYTES] of the file, or all of a shorter one
   /// @return nothing if the file is not an image

@@ -33,6 +33,10 @@ import java.util.Locale;
 ///
 /// In the descriptions, a *home* is a node's data directory, and a *line* is a network link. A
 /// store is *paused* after a restore from a backup, until an administrator confirms the restore.
+///
+/// The scope `MACHINE` means a standalone node, and the `CLUSTER_` scopes apply only in a cluster.
+/// A standalone node is its own leader and gateway, so it also runs the duties of `LEADER`,
+/// `GATEWAY` and `ONE_GATEWAY`. A `KEY_HOLDER` is a master or gateway of a cluster.
 public enum Duty {
   CATALOG_COPY(
       LEADER, ofSeconds(1), "copies the catalog into the volumes when that is due", LONG_STEPS),

@@ -11,6 +11,7 @@ public enum DutyScope {
   ONE_GATEWAY("one gateway", true),
   GATEWAY("each gateway", true),
   NODE("each node", true),
+  /// A gateway starts the duty only when it first has work for it, such as an audit entry to write.
   BUSY_GATEWAY("each gateway, from the first need", false),
   BACKUP_MASTER("the master that makes a backup", false),
   MACHINE("a machine without a cluster", true),

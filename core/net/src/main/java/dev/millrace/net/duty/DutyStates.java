@@ -54,6 +54,8 @@ final class DutyStates {
   @GuardedBy("this")
   private final Map<Duty, Entry> entries = new EnumMap<>(Duty.class);
 
+  /// @param file where a standalone node saves the states of the duties that it always runs, so
+  ///   that they survive a restart. If it is empty, nothing is saved
   DutyStates(Clock clock, Optional<Path> file) {
     this.clock = clock;
     this.runs = new ActiveRuns(clock);

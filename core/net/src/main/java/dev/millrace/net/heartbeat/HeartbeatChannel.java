@@ -16,11 +16,12 @@ final class HeartbeatChannel {
   private long sentCount;
   private long lastReceivedSequence;
 
-  /// The sequence number of the latest heartbeat that a master should echo. The next field is the
-  /// time at which it was sent.
+  /// The sequence number of the latest heartbeat that a master should echo.
   private long echoedHeartbeat;
 
+  /// When that heartbeat was sent.
   private long echoedHeartbeatNanos;
+
   private int roundTripMicros;
   private boolean unreachable;
 

@@ -83,6 +83,7 @@ public final class LeaderJobKeys implements JobKeys {
     return part.stored().map(stored -> new KeyCalls.CarriedInput(part.input(), stored.key()));
   }
 
+  /// Asks the leader to verify that a result's chunks are stored, and were written for its task.
   @Override
   public void verify(JobId job, TaskResult result) {
     if (result.output().extents().isEmpty()) {

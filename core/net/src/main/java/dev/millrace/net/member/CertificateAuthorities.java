@@ -18,6 +18,9 @@ import java.util.List;
 
 /// The cluster's two certificate authorities, the root and the masters' authority, with their
 /// private keys. Only masters have them. Thread-safe.
+///
+/// The root issues the certificates of ordinary nodes. The masters' authority issues those of
+/// masters, and signs the cluster map, which lists the cluster's members.
 final class CertificateAuthorities {
   private static final String SIGNATURE = "SHA256withECDSA";
 

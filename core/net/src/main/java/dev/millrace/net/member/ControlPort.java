@@ -36,7 +36,7 @@ final class ControlPort implements Registration {
     /// This node hears from no leader, so it asks other members whether they have a newer cluster
     /// map.
     SEARCH,
-    /// This node is the primary balancer, and these members have workers.
+    /// This node is the primary balancer (active job scheduler), and these members have workers.
     TASKS,
     /// This node is the leader, and these members haven't connected to it on their own.
     SUMMONS
@@ -70,6 +70,9 @@ final class ControlPort implements Registration {
     }
     this.self = credentials.identity();
     this.handler = handler;
+    // The leader hasn't approved this process's start yet (`NOT_GRANTED`). Until it does, the
+    // process might be running on a copy of the node's data directory, so its connections must not
+    // replace those of the real node.
     this.messenger =
         new ZmqMessenger(
             new LocalIdentity(self, credentials.keys().curveSecret(), LocalIdentity.NOT_GRANTED),

@@ -45,6 +45,11 @@ final class JoinClient implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Logger LOG = LoggerFactory.getLogger(JoinClient.class);
 
+  /// What a node receives when it is admitted to the cluster.
+  ///
+  /// @param format the cluster's data format version, or 0 if the responding master isn't the
+  ///   leader
+  /// @param map the cluster map, which lists the members
   record Admitted(Certificates certificates, int format, SignedMap map) {}
 
   private final MemberSettings settings;
@@ -126,6 +131,7 @@ final class JoinClient implements AutoCloseable {
     return Optional.empty();
   }
 
+  /// Connects to a master, and returns a function that sends it a request and returns the response.
   private UnaryOperator<Message> connect(JoinToken.MasterAddress masterAddress) {
     Identity master = new Identity(token.cluster(), masterAddress.node(), masterAddress.curveKey());
     contactedMasters.put(master, masterAddress.address().resolve());

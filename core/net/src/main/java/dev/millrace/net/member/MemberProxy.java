@@ -146,6 +146,8 @@ public final class MemberProxy implements ClusterView, Peers, AutoCloseable {
     return map;
   }
 
+  /// Returns 0, for none. A generation identifies one start of a node's process, and a proxy isn't
+  /// such a process.
   @Override
   public int generation() {
     return 0;

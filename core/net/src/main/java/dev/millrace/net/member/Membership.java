@@ -87,7 +87,10 @@ public final class Membership implements ClusterView, AutoCloseable {
   private final Map<NodeId, Long> lastHeartbeatNanos = new ConcurrentHashMap<>();
   private final CountDownLatch acceptedOrRefused = new CountDownLatch(1);
   private final CompletableFuture<MillraceException> refusal = new CompletableFuture<>();
+
+  /// Everything that [#start] has started, and that [#close] has to stop.
   private final AtomicReference<Registration> parts = new AtomicReference<>(() -> {});
+
   private volatile @Nullable Running running;
   private volatile @Nullable LeaderTime leaderTime;
   private volatile Partitions partitions = Partitions.NONE;
@@ -188,6 +191,9 @@ public final class Membership implements ClusterView, AutoCloseable {
     }
   }
 
+  /// Forgets the members that have left the map, and checks what the map says about this node. If
+  /// it shows this start's generation with an open session, the node has been accepted. A higher
+  /// generation means that a copy of this node's data directory (its *home*) was started later.
   private void mapChanged() {
     sessionListener().endRemoved();
     lastHeartbeatNanos.keySet().removeIf(node -> map().member(node).isEmpty());
@@ -225,8 +231,8 @@ public final class Membership implements ClusterView, AutoCloseable {
     // There is nothing to do without the secrets, or while the master certificate is still fresh.
     if (!credentials.certificates().hasSecrets()
         || (credentials.hasAuthorities() && !credentials.needsRenewal())) {
-      // Sleep until the roles change, unless this is a new master that is still waiting for its
-      // secrets.
+      // Sleep until the roles change if this node is a working master, or has no master role. The
+      // remaining case is a new master that is still waiting for its secrets, and keeps checking.
       if (isMaster() || !maps.isMaster(self())) {
         DutyRun.idleUntil(rolesChanged);
       }
@@ -377,7 +383,9 @@ public final class Membership implements ClusterView, AutoCloseable {
     parts.getAndSet(() -> {}).close();
   }
 
-  /// Dispatches the messages that arrive on the control and heartbeat ports.
+  /// Dispatches the messages that arrive on the control and heartbeat ports. Some are passed to the
+  /// *registrar*, which decides on joining and restarting nodes, and exists only on the leader.
+  /// `busy` gives the number of requests and tasks in progress on this node.
   private final class Incoming implements MemberKeys, RequestHandler, HeartbeatListener {
     private final Procedures procedures;
     private final IntSupplier busy;

@@ -133,6 +133,7 @@ final class NodeCredentials {
       onGranted.accept(next.generation());
       start = next;
     }
+    // Once per process, save the fingerprint that tells this data directory from a copy of it.
     if (!homeFingerprintWritten && welcome.format() >= FeatureFormat.RELEASE_05) {
       homeFingerprintWritten = true;
       MemberFile.FINGERPRINT.writeIfPossible(folder, HomeFingerprint.of(folder));

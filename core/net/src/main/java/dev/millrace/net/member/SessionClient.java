@@ -136,8 +136,10 @@ final class SessionClient implements Registration {
       lastRoundNanos = now;
       runRecoveryRound(map, now - lastProbeNanos >= ROUND_NANOS);
     }
+    // A master needs the cluster's secrets, which are sent only to masters. If this one lacks them,
+    // repeat the handshake with the leader, whose response (WELCOME) will then contain them.
     if (maps.isMaster(settings.node()) && !credentials.certificates().hasSecrets()) {
-      map.leader().ifPresent(sessions::remove); // a new WELCOME will contain the secrets
+      map.leader().ifPresent(sessions::remove);
     }
     for (Member master : masters) {
       if (!hasSession(master)) {
@@ -199,7 +201,9 @@ final class SessionClient implements Registration {
     return others.stream().limit(ASKED_MEMBERS).toList();
   }
 
-  /// Opens a session by the exchange of HELLO, WELCOME, READY and OPEN.
+  /// Opens a session in two calls. The node sends HELLO, and the master's WELCOME returns a
+  /// certificate and a secret. The node derives the session key from that secret and a salt, and
+  /// sends the salt in READY. The master's OPEN then says where to send heartbeats.
   private void open(Member master) {
     sessions.remove(master.id()); // The master may replace its key even if the handshake fails.
     Hello.Welcome welcome = hello(master);
@@ -252,8 +256,9 @@ final class SessionClient implements Registration {
     try {
       return port.call(master, Hello.EXCHANGE, hello, CALL_TIMEOUT);
     } catch (MillraceException e) {
-      // A `USER` error rejects this node permanently. But ignore it if the leader granted this
-      // process's start while the HELLO was in flight, because the rejecting master then mistook
+      // A `USER` error rejects this node permanently, with one exception. The cluster must accept
+      // (*grant*) each start of a node's process. If the leader granted this start while the HELLO
+      // was in flight, `credentials.start()` has changed, and the rejecting master merely mistook
       // the HELLO for a second start.
       if (e.code().kind() == ErrorCode.Kind.USER && start.equals(credentials.start())) {
         onRefused.accept(e);

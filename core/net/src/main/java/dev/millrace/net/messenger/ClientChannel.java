@@ -64,6 +64,8 @@ final class ClientChannel {
     endIfLost();
   }
 
+  /// Returns the envelope to process. A request that only cluster members may send is replaced by a
+  /// refusal with ACCESS_DENIED. An unreadable message already is a refusal, so it is only counted.
   private Envelope.Addressed refuseUnlessAllowed(Envelope.Addressed envelope) {
     if (!(envelope instanceof Envelope.Valid valid)) {
       drop(DropReason.UNREADABLE);
@@ -82,6 +84,7 @@ final class ClientChannel {
             "message " + type + ": not a request for clients: see docs/design/protocol.md"));
   }
 
+  /// Counts a rejected message, and tells the client's handler about it.
   private void drop(DropReason reason) {
     state.drop(reason);
     handler.refused(reason);

@@ -217,6 +217,8 @@ final class InboundConnections {
     return false;
   }
 
+  /// Identifies a raw message's sender by its key, and then decodes and dispatches the message.
+  /// Afterwards, a member or a client gets the limit on unprocessed bytes for its kind of peer.
   private void receive(Bytes route, List<Msg> frames) {
     Bytes key = authenticator.key(frames);
     if (key == null) {
@@ -265,6 +267,9 @@ final class InboundConnections {
     return connection;
   }
 
+  /// Dispatches a decoded message according to whether its sender is a client, a member or an
+  /// unknown peer. A member's message is dropped if it claims to come from another node, or if the
+  /// member has since connected with a newer session.
   private void receive(Bytes route, Connection connection, Envelope.Addressed envelope) {
     if (!Sockets.isGenerated(route)) {
       // Refuse a routing id that the peer chose itself, because another peer could claim the same

@@ -59,7 +59,8 @@ final class MessageChannel {
     return ended;
   }
 
-  /// Uses `ids` instead of consecutive numbers for further requests.
+  /// Uses `ids` instead of consecutive numbers for further requests, except keepalives. A channel
+  /// to a client uses this to make its request ids unguessable.
   void numberRequests(LongSupplier ids) {
     requestIds = ids;
   }

@@ -44,6 +44,8 @@ final class OutboundConnection {
 
   private record Connection(Socket socket, MessageChannel channel) {}
 
+  /// @param inbox runs socket events on the event loop thread
+  /// @param sessions supplies the number for each new session
   OutboundConnection(
       Identity peer,
       InetSocketAddress address,
@@ -179,6 +181,7 @@ final class OutboundConnection {
   }
 
   private void receive(List<Msg> frames) {
+    // A frame without metadata has no authenticated key attached, so its sender is unproven.
     if (connection == null || frames.stream().anyMatch(frame -> frame.getMetadata() == null)) {
       state.drop(DropReason.UNPROVEN);
       return;

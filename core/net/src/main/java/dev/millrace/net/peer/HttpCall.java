@@ -36,6 +36,8 @@ final class HttpCall {
   /// call wasn't executed, although the first attempt may have executed it.
   private final boolean repeatable;
 
+  /// Whether any attempt has begun to send the request. If so, the member may have executed the
+  /// call, and a missing response is reported as TIMEOUT instead of UNAVAILABLE.
   private boolean sent;
 
   HttpCall(Member member, String path, byte[] request, Duration within) {
@@ -49,6 +51,7 @@ final class HttpCall {
   /// Makes the call, and fails as [Peers#call] does.
   byte[] over(ConnectionPool connections) {
     try {
+      // `true` also accepts an older connection, which the member is more likely to have closed.
       HttpConnection idle = connections.takeIdle(true);
       if (idle != null) {
         try {

@@ -61,6 +61,11 @@ public final class ChunkRoutes implements HttpHandler {
   private static final double HEAP_SHARE = 0.2;
   private static final long MAX_BUDGET_BYTES = 256 * ByteUnits.MIB;
 
+  // The forms of the detail header:
+  // - `plain=BYTES` writes one chunk of that plaintext length.
+  // - `batch=COUNT` writes several chunks, and `batch=ID,ID,…` reads several.
+  // - `frames=FIRST,COUNT` reads part of a chunk.
+  // - `forward=BYTES` reads a chunk of that plaintext length, which may still be arriving.
   private static final Pattern PLAIN = Pattern.compile(ChunkHttp.PLAIN + "([1-9]\\d{0,6})");
   private static final Pattern BATCH = Pattern.compile(ChunkHttp.BATCH + "(\\d{1,2})");
   private static final Pattern BATCH_IDS =

@@ -49,6 +49,9 @@ final class LeaderGrants implements Grants {
     cachedGrants.remove(use(node, operation, chunk, epoch));
   }
 
+  /// Returns the access to request, which is also the cache key. It covers the chunk's whole
+  /// volume. The `epoch` (the version number of the volume's catalog entry) matters only for
+  /// writes, so other operations use 0 and can keep their grant when the epoch changes.
   private static ChunkUse use(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
     return new ChunkUse(
         node,

@@ -73,6 +73,8 @@ public final class LeaseAndTokenService implements Registration {
             procedures.serve(TransferCalls.DEFAULT_POLICY, (_, _) -> leases.defaultPolicy()));
   }
 
+  /// Issues a token for each requested chunk access. It first checks that the caller may use the
+  /// service that stands for that kind of access, and fails with ACCESS_DENIED otherwise.
   private List<Grant> grants(NodeId caller, List<ChunkUse> uses) {
     for (ChunkUse use : uses) {
       procedures.admit(

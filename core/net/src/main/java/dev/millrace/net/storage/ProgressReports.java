@@ -26,7 +26,8 @@ final class ProgressReports {
     this.reportsRequested = exchange.header(ChunkHttp.PROGRESS).isPresent();
   }
 
-  /// Tells the writer to send the stream's body.
+  /// Tells the writer to send the body of a streamed write, for which it waits until the node has
+  /// accepted the request.
   void accepted() {
     send(ChunkHttp.ACCEPTED);
   }

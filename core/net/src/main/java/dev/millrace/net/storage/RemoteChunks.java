@@ -30,6 +30,10 @@ import javax.net.ssl.SSLContext;
 /// The HTTP client for the chunks of a storage node in another process. Only correctly signed
 /// responses are trusted, and any other response is reported as UNAVAILABLE. Interrupting a virtual
 /// thread cancels its call. Thread-safe.
+///
+/// Each request and response has a *detail*, a header with its parameters or outcome, such as
+/// `frames=0,4` (see [ChunkHttp]). A chunk can be written in three ways: whole, in a *batch* with
+/// other small chunks, or as a *stream* that sends each encrypted frame as soon as it is ready.
 public final class RemoteChunks implements ChunkService, AutoCloseable {
   private static final byte[] NOTHING = {};
 
@@ -82,6 +86,7 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
           ? ChunkFeed.Outcome.DECLINED
           : ChunkFeed.Outcome.STORED;
     } catch (MillraceException e) {
+      // If the frames stopped arriving from `feed`, the storage node isn't at fault.
       if (body.hasStalled()) {
         return ChunkFeed.Outcome.DECLINED;
       }
@@ -150,6 +155,8 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
 
   @Override
   public Optional<ChunkInfo> stat(ChunkContext context, ChunkId id) {
+    // If the node has the chunk, the detail gives its size, and the body is its recovery header,
+    // from which the chunk's catalog entry can be rebuilt.
     byte[] recovery = new byte[RecordLayout.MAX_RECOVERY_BYTES];
     SignedSummary.OfResponse response =
         request(context, Operation.READ, id, ChunkHttp.NO_DETAIL).receive(recovery);

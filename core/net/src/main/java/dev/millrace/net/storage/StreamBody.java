@@ -84,7 +84,8 @@ final class StreamBody {
       }
     }
     // With erasure coding, the first shards are complete long before their chunk is. Send padding
-    // until the trailer is known, to show that the writer is alive.
+    // until the trailer is known, to show that the writer is alive. Waiting for the index after the
+    // last frame means waiting for the end of the chunk.
     while (!feed.await(frames, WAIT_STEP)) {
       if (feed.isStalled()) {
         return false;

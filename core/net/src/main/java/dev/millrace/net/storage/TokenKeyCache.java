@@ -12,6 +12,8 @@ import java.util.Optional;
 
 /// Caches the keys with which this storage node verifies tokens. They are fetched from the leader
 /// ahead of time, so that requests don't wait during an election. Thread-safe.
+///
+/// Each hour has its own key, whose number is the count of hours since 1970.
 final class TokenKeyCache implements TokenKeys {
   /// The cache holds the keys of the last hour, this one and the next, and one to be replaced.
   private static final int CACHED_KEYS = 4;

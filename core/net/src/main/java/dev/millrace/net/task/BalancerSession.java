@@ -105,6 +105,7 @@ final class BalancerSession {
         epoch, session, hostProcessId, receivedEventCount, ++batch, waitMillis, unacknowledged);
   }
 
+  /// Returns what an input counts towards `BATCH_ENTRIES`: one, plus one for each of its chunks.
   private static int entries(InputPart part) {
     return part.stored().map(Stored::content).orElse(null) instanceof Content.Chunked chunked
         ? 1 + chunked.manifest().extents().size()

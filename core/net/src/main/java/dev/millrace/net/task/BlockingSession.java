@@ -14,6 +14,7 @@ final class BlockingSession {
   @GuardedBy("this")
   private final BalancerSession state;
 
+  /// Whether requests are held back, as they are at first and while the node is lost or joining.
   @GuardedBy("this")
   private boolean paused = true;
 

@@ -35,8 +35,12 @@ import org.slf4j.LoggerFactory;
 /// workers. One thread sends batches of directives, such as task orders, and another polls for
 /// events. Each task result that refers to chunks is verified on its own thread. Thread-safe.
 ///
-/// The threads are never interrupted. A call to this node runs on the caller's thread and may read
-/// a volume, and an interrupt would close that volume's file channel for all its users.
+/// Directives and events are numbered within a *session*, so that each is applied exactly once. A
+/// new session begins whenever the balancer gives up on the host's workers.
+///
+/// The threads are never interrupted. A request that is addressed to this same node runs directly
+/// on the calling thread, and may read a storage volume. An interrupt would then close that
+/// volume's file channel for all its users.
 final class HostConnection implements Registration {
   /// A batch that is not acknowledged in this time is sent again.
   private static final Duration ACKNOWLEDGEMENT_TIMEOUT = Duration.ofSeconds(1);
@@ -53,6 +57,7 @@ final class HostConnection implements Registration {
 
   /// The state that all of a balancer's connections share.
   ///
+  /// @param epoch identifies this balancer, and is higher for each of its successors
   /// @param sessions the number of the last session that any of the connections started
   record Shared(
       ClusterView view,
@@ -87,6 +92,7 @@ final class HostConnection implements Registration {
   void applyMapEntry(Member latest) {
     member = latest;
     host.applyMapEntry(latest);
+    // Only an `OPEN` host is known to be responding, so don't wait for any other host's workers.
     if (latest.liveness() != Liveness.OPEN) {
       workersKnown.countDown();
     }
@@ -104,6 +110,7 @@ final class HostConnection implements Registration {
   }
 
   private interface Requests {
+    /// Waits for the next request to send, or returns empty once the connection is closed.
     Optional<WorkerRequest> next() throws InterruptedException;
   }
 
@@ -126,6 +133,8 @@ final class HostConnection implements Registration {
     host.loseWorkersAndRestartSession(bug.toString());
   }
 
+  /// Asks the host for events. Its workers count as reported once a response leaves no further
+  /// events to fetch, or once a poll fails.
   private void poll(WorkerRequest request) {
     try {
       if (!exchange(request, POLL_TIMEOUT).more()) {

@@ -24,6 +24,10 @@ import java.util.function.Supplier;
 /// such as task results, that the host has sent to one balancer (job scheduler), and those that it
 /// still has to send. It does no I/O, and is not thread-safe.
 ///
+/// The balancer sends *requests*, each either a poll or a numbered *batch* of commands, such as to
+/// start an *attempt* (one execution of a task). Each response carries the queued events. An event
+/// is sent again until a later request acknowledges it.
+///
 /// Events arise only from requests and from running attempts, so the queue stops growing when the
 /// balancer is gone.
 final class HostSession {

@@ -38,7 +38,11 @@ final class RemoteWorker implements Worker {
   private static final class InFlight {
     private final HeldAttempt held;
     private TaskStatus status;
+
+    /// Whether the attempt has reported that it has finished computing, so that another task can
+    /// use its worker slot. Its final report is still to come.
     private boolean leftSlot;
+
     private boolean cancelled;
 
     InFlight(HeldAttempt held) {
@@ -57,6 +61,8 @@ final class RemoteWorker implements Worker {
   @GuardedBy("this")
   private final Map<AttemptId, InFlight> inFlight = new HashMap<>();
 
+  /// The attempts whose results the worker holds until the balancer either *releases* them, which
+  /// keeps their output chunks, or *discards* them, which frees the chunks.
   @GuardedBy("this")
   private final Map<AttemptId, HeldAttempt> finishedAttempts = new LinkedHashMap<>();
 

@@ -58,6 +58,9 @@ public final class RemoteWorkers implements Workers, Registration {
     }
   }
 
+  /// Updates `connections` to match the cluster map. Every worker or gateway (a *host*) has an
+  /// entry, but network connections are kept up only to hosts that the leader is hearing from
+  /// (`OPEN`), or that have only recently gone silent (`SUSPECT`).
   private void followMap() {
     List<Member> hosts =
         shared.view().map().members().stream()

@@ -44,6 +44,10 @@ import org.slf4j.LoggerFactory;
 /// events, such as results. Each new primary has a higher epoch, and this class obeys only the
 /// highest epoch that it has seen. It only responds to requests, so it needs no thread and doesn't
 /// have to know where the primary is. Thread-safe.
+///
+/// Besides results, the events carry each worker's *offer*, which describes its capacity and
+/// programs. The `HostSession` of the current balancer holds the attempts in flight, and the events
+/// that the balancer hasn't acknowledged yet.
 public final class WorkerHost implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerHost.class);
 
@@ -180,6 +184,8 @@ public final class WorkerHost implements Registration {
     lock.lock();
     try {
       HostSession current = sessionFor(caller, request);
+      // `acknowledge` drops the events that the balancer has received. It returns true only for a
+      // batch that hasn't been executed yet, so a repeated request executes nothing twice.
       if (current.acknowledge(request)) {
         request.directives().forEach(directive -> execute(current, directive));
       }
@@ -199,6 +205,8 @@ public final class WorkerHost implements Registration {
     }
   }
 
+  /// Returns the session that a request belongs to. A request from a later session replaces the
+  /// current session, and a request from an earlier one is rejected.
   @GuardedBy("lock")
   private HostSession sessionFor(NodeId caller, WorkerRequest request) {
     if (request.process() != 0 && request.process() != process) {
@@ -278,6 +286,7 @@ public final class WorkerHost implements Registration {
     }
   }
 
+  /// Queues an event for each worker that is new to the session, or whose offer has changed.
   @GuardedBy("lock")
   private void offerAll(HostSession current) {
     for (Worker worker : workers.values()) {

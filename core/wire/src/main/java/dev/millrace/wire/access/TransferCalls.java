@@ -25,7 +25,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// The calls between the leader and the nodes that read and write chunks.
+/// The remote procedure calls between the leader and the nodes that read and write chunks (the
+/// encrypted blocks of files), with their protobuf encodings.
+///
+/// Chunks are stored in *volumes*: groups of chunks that are kept on the same storage nodes, the
+/// volume's *members*. A writer first asks the leader for a *lease*, which assigns it a volume for
+/// a limited time. Requests to a storage node also need a *grant*, which holds an access token. A
+/// *shortfall* reports that data has fewer copies than its storage policy requires.
 public final class TransferCalls {
   /// Identifies one of the keys with which a storage node verifies chunk tokens.
   ///
@@ -35,13 +41,16 @@ public final class TransferCalls {
   public record KeyName(long lineage, int masterKey, int number) {}
 
   /// Asks for a volume to write to.
+  ///
+  /// @param avoid nodes on which the caller's writes have just failed. Their volumes are used only
+  ///   if there are no others
   public record LeaseRequest(StoragePolicy policy, Set<NodeId> avoid) {}
 
   /// The response to a lease request.
   ///
   /// @param volume the volume to write to, or absent if none currently accepts writes
   /// @param target the number of copies that the policy requires
-  /// @param reason why the volume has fewer members, or why there is no volume
+  /// @param reason why the volume has fewer members than `target`, or why there is no volume
   /// @param logMillis the time of the last log entry that the leader has applied
   public record LeaseResponse(
       Optional<Volume> volume, Duration lifetime, int target, String reason, long logMillis) {

@@ -12,6 +12,9 @@ import java.util.Optional;
 /// Converts an [ObjectCommand.Move], the catalog command that renames keys, to and from protobuf. A
 /// key is moved either with all its versions (`KeyMove.Whole`), or by copying only its current
 /// version (`KeyMove.Current`). Both use the same message, and only the second sets `copy`.
+///
+/// The field `marker` is the id for a delete marker. In a `Whole` move, that marker deletes the
+/// file that is replaced at the destination. In a `Current` move, it deletes the old name.
 final class MoveCodec {
   private MoveCodec() {}
 

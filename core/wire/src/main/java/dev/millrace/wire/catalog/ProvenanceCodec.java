@@ -27,7 +27,12 @@ import java.util.TreeMap;
 /// was produced), the results that the catalog records for reuse, and the reusable parts of a
 /// result (`AnswerParts`). Decoding throws CORRUPT_CATALOG for invalid data.
 ///
-/// A *kin* key is equal for all jobs with the same program and arguments.
+/// Some field names need explaining:
+///
+/// - `kin` is a key that is equal for all jobs with the same program and arguments.
+/// - `reusedFrom` is the job whose whole result was reused. `tookFrom` is a job from which only the
+///   outputs for unchanged inputs were reused.
+/// - `apart` is the version that stores the reusable parts, if they aren't the job's result itself.
 public final class ProvenanceCodec {
   private static final int ID_BYTES = 16;
 

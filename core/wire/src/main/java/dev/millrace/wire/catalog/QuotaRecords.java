@@ -38,7 +38,8 @@ public record QuotaRecords(Function<GetRecord, Optional<StoredRecord>> reader) {
   private static final String SLOTS = "job-slots";
 
   /// Returns how far the catalog has got in counting the usage of versions that predate usage
-  /// tracking. There is no cursor before feature format 9.
+  /// tracking. The cursor has a length of 0 once the count is complete. The `Optional` is empty
+  /// before data format 9.
   public Optional<Bytes> cursor() {
     return value(CURSOR, "");
   }

@@ -55,11 +55,14 @@ final class MasterKey {
   }
 
   /// Derives the key that encrypts one chunk's recovery header, which holds the metadata from which
-  /// the catalog can be rebuilt.
+  /// the catalog can be rebuilt. `volumeNumber` and `local` are the two halves of the chunk's id.
   SecretKey recovery(long volumeNumber, long local) {
     return Primitives.derive(value, "millrace recovery v1", volumeNumber, local);
   }
 
+  /// Derives the key that a worker gets for one job.
+  ///
+  /// @param version the id of the job's result
   RecoveryKey recovery(VersionId version) {
     Id128 id = version.value();
     SecretKey key = Primitives.derive(value, "millrace version recovery v2", id.high(), id.low());

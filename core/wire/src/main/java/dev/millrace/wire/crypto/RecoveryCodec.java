@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 /// end  tag (16)
 /// ```
 ///
+/// The numbers on the left are offsets, and those in parentheses are lengths in bytes. A *piece* is
+/// the section of a version that one writer stores, and an *extent* is one chunk of a piece.
+///
 /// Workers have no master keys, so they write format 2, using a [RecoveryKey] that is limited to
 /// one job. Format 2 adds that key's version id (16 bytes) before the nonce, and authenticates it
 /// too. Such a header is trusted only for versions of that job, and never for a copy of the

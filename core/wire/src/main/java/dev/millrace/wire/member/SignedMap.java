@@ -91,7 +91,8 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
 
   /// The content that the leader signs.
   ///
-  /// @param revision the revision of the registry from which the map was built
+  /// @param revision the revision of the registry (the catalog's list of nodes, join tokens and
+  ///   keys) from which the map was built
   /// @param joinUntilMillis until when masters accept connections from unknown nodes, because a
   ///   join token exists
   public record Notice(ClusterMap map, long revision, long joinUntilMillis) {}

@@ -13,6 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Encodes [Heartbeat]s as authenticated datagrams, and decodes them. In the names here,
 /// "heartbeat" alone means a node's `Ping` to a master, and "echo" means the master's reply.
+///
+/// A datagram has this layout, with sizes in bytes and little-endian numbers. The body is padded
+/// with zeros to 32 bytes for a heartbeat, and has 24 bytes for an echo. The HMAC-SHA256 covers
+/// everything before it.
+///
+/// ```
+/// | kind 1 | zeros 7 | sender 16 | sequence 8 | body | HMAC 32 |
+/// ```
 public final class HeartbeatCodec {
   private static final int MAC_BYTES = 32;
   private static final int HEARTBEAT_BYTES = 64;

@@ -12,7 +12,14 @@ import java.nio.ByteOrder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Converts messages to and from their three frames: [Header], [Call] and body.
+/// Converts the control messages between nodes to and from their three ZeroMQ frames: [Header],
+/// [Call] and body. Numbers are little-endian, and the lengths below are in bytes.
+///
+/// ```
+/// header: | type 1 | unused 7 | sender 16 | header length 8 | fields of this type |
+/// call:   | request id 8 | correlation id 8 | remaining ms 4 | version 2 | flags 2 |
+///         | session 8 | sequence 8 |
+/// ```
 public final class MessageCodec {
   /// The number of frames in a message.
   public static final int FRAMES = 3;

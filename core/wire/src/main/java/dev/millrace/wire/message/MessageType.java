@@ -28,9 +28,13 @@ public enum MessageType {
   /// Calls a procedure. The response is a [#DONE] whose body is the result.
   CALL(16, Header.GENERIC_BYTES),
 
+  /// Gives a worker a task.
   WORKER_REQUEST(32, Header.WORKER_REQUEST_BYTES),
+  /// A worker reports the state of its tasks.
   WORKER_STATUS(33, Header.WORKER_STATUS_BYTES),
+  /// Asks for a file's content.
   FILE_REQUEST(34, Header.FILE_REQUEST_BYTES),
+  /// Carries a piece of the requested file.
   FILE_RESPONSE(35, Header.FILE_RESPONSE_BYTES);
 
   private final int number;

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /// The calls that elect the primary balancer (the active job scheduler), and the calls that
-/// gateways make to it outside the public API. Candidates request a lease from the leader, and its
-/// holder is the primary. The lease's epoch increases whenever the holder changes.
+/// gateways make to it outside the public API. Candidates request a lease from the cluster's Raft
+/// leader, and the node that holds the lease is the primary. The lease's epoch increases whenever
+/// the holder changes.
 public final class BalancerCalls {
   /// Requests or renews the primary balancer's lease.
   ///

@@ -39,6 +39,7 @@ public final class ProgramCodecs {
   public static final Codec<ProgramTraits> SHAPE =
       Codec.of(ShapeRow.parser(), ProgramCodecs::shapeRow, ProgramCodecs::traits);
 
+  /// The help text and options of an instruction, which is a built-in or plug-in program.
   public static final Codec<InstructionInfo> INSTRUCTION =
       Codec.of(
           InstructionRow.parser(),
@@ -58,6 +59,7 @@ public final class ProgramCodecs {
                   row.getFiles(),
                   row.getOptionsList().stream().map(ProgramCodecs::option).toList()));
 
+  /// The input of a job's final task, which combines the partial results of the other tasks.
   public static final Codec<ReductionInput> REDUCTION =
       Codec.of(
           ReductionRow.parser(),

@@ -19,6 +19,9 @@ import java.util.Optional;
 
 /// Converts a [WorkerStatus], a node's response to the job scheduler, to and from a Protocol
 /// Buffers message.
+///
+/// Two fields are easy to misread. `taken` is the number of the last batch of commands that the
+/// node has executed, and `skipped` is the number of events that came before those in the message.
 final class StatusCodec {
   private StatusCodec() {}
 

@@ -27,7 +27,9 @@ import java.util.TreeMap;
 /// ```
 ///
 /// A *tombstone* is a record that deletes a record in a *target* segment. A *local id* identifies a
-/// chunk within its volume.
+/// chunk within its volume. The *sequence* is a counter that increases with every record written to
+/// the volume. A file's *nonce* is also stored inside that segment or run, and distinguishes it
+/// from another file with the same number.
 public record IndexManifest(
     long volumeNumber,
     long nextSequence,

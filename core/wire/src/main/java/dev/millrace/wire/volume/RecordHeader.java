@@ -26,7 +26,9 @@ public sealed interface RecordHeader {
   /// @param sequence increases with every record in a volume. If a chunk has several valid records,
   ///   the one with the highest sequence wins. Compaction preserves the sequence when it copies a
   ///   record
-  /// @param bodyCrc the CRC32C of the recovery blob and the table of frame checksums
+  /// @param bodyCrc the CRC32C of the two parts between the header and the chunk's frames
+  ///   (encrypted blocks): the recovery blob, which is data for `catalog rebuild`, and the table of
+  ///   frame checksums
   record Chunk(ChunkId id, long sequence, RecordLayout layout, int bodyCrc, Place place)
       implements RecordHeader {
     @Override
@@ -35,13 +37,12 @@ public sealed interface RecordHeader {
     }
   }
 
-  /// Marks records of a chunk as deleted: all up to a sequence number, or the one at a certain
-  /// place.
+  /// Marks a chunk's records as deleted. If `targetOffset` is 0, it deletes all of them up to
+  /// `upToSequence`. Otherwise it deletes only the record at that offset in `targetSegment`.
   ///
   /// @param upToSequence the last sequence number that it deletes
   /// @param targetSegment the segment with the deleted record. The tombstone must be kept while
   ///   this file exists
-  /// @param targetOffset 0 to delete the chunk; otherwise only the record at this offset is deleted
   record Tombstone(
       ChunkId id, long upToSequence, long targetSegment, long targetOffset, Place place)
       implements RecordHeader {

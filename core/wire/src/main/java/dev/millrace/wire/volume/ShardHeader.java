@@ -12,8 +12,9 @@ import java.util.Optional;
 
 /// The header of a *shard*, one of the parts into which erasure coding splits a chunk. A whole
 /// chunk is stored with a *recovery header*, the encrypted metadata from which the catalog can be
-/// rebuilt. A shard has this header in that place, which adds the whole chunk's size and checksum.
-/// It is identical for all shards of a chunk, and can be decoded without a key.
+/// rebuilt. A shard is stored with a `ShardHeader` instead, which wraps the recovery header and
+/// adds the whole chunk's size and checksum. It is identical for all shards of a chunk, and can be
+/// decoded without a key.
 ///
 /// ```
 /// 0  format, 3. Formats 1 and 2 are the recovery headers of whole chunks

@@ -26,9 +26,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The calls with which the leader manages the volumes on storage nodes. Most are *orders*, which
-/// carry the leader's fencing token so that a node can reject those from a deposed leader. A
-/// *census* is a listing of the chunks that a node has in one volume.
+/// The calls with which the leader manages the volumes on storage nodes. A volume is a group of
+/// chunks that are stored on the same nodes. Within a volume, a chunk is identified by its *local*
+/// number.
+///
+/// Most of the calls are *orders*, which carry the leader's fencing token so that a node can reject
+/// those from a deposed leader. A *census* is a listing of the chunks that a node has in one
+/// volume.
 public final class VolumeCalls {
   /// The number of chunks on a page of a census, which amounts to 1 MiB.
   public static final int CENSUS_PAGE_CHUNKS = 1 << 17;

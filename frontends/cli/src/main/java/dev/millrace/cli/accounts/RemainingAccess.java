@@ -23,7 +23,9 @@ import java.util.function.Predicate;
 /// them to the command's output.
 ///
 /// @param request the query for existing access
-/// @param matters selects the entries to show
+/// @param matters selects the entries to show. It uses `remainsAfter(accounts)`, which accepts an
+///   entry that isn't suspended, and either belongs to one of the accounts or is a bucket policy or
+///   an ACL
 record RemainingAccess(
     Session session, String heading, ListAccess request, Predicate<AccessEntry> matters) {
   private static final int SHOWN_ENTRIES = 20;
@@ -60,8 +62,8 @@ record RemainingAccess(
   }
 
   /// Prints the command's result and the remaining access. The change has already been made, so a
-  /// failed lookup is only a warning. The command fails if an account's policy still grants a
-  /// revoked permission.
+  /// failed lookup is only a warning. The command fails if a policy that is attached to an account
+  /// or group (`entry.policy()`) still grants a revoked permission.
   void printResult(Map<String, ?> json, String text) {
     Map<String, Object> fields = new LinkedHashMap<>(json);
     List<String> lines = new ArrayList<>(List.of(text));

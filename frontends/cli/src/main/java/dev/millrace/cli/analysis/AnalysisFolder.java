@@ -49,6 +49,7 @@ sealed interface AnalysisFolder {
   /// Writes a file beside the folders of the recordings.
   void put(String name, byte[] content);
 
+  /// Returns the file with this path relative to the output folder, if it exists.
   Optional<Source> find(String name);
 
   static AnalysisFolder of(String typed, Session session) {

@@ -60,6 +60,8 @@ final class BackupDownload {
               name,
               session.stop(),
               file -> {
+                // The reader passes every key that starts with the path, such as `a.txt.bak` for
+                // `a.txt`, so a request for a single file needs an exact match.
                 if (name.folder() || file.key().value().equals(name.path())) {
                   matches++;
                   save(file, progress);
@@ -93,6 +95,8 @@ final class BackupDownload {
       } else if (file.sizeBytes() == 0 && file.key().value().endsWith("/")) {
         folder().createFolders(relativePath);
       } else {
+        // A folder's files keep their relative paths below the output folder. A single file goes
+        // into `output` under its own name if that is a folder, and otherwise to `output` itself.
         boolean intoFolder = output.endsWith("/") || Files.isDirectory(session.path(output));
         write(
             file,
@@ -102,6 +106,7 @@ final class BackupDownload {
             progress);
       }
     } catch (MillraceException e) {
+      // These errors are reported, and the download continues with the next file.
       switch (e.code()) {
         case INVALID_KEY, INVALID_ARGUMENT, ACCESS_DENIED, CORRUPT_DATA -> session.report(e);
         default -> throw e;

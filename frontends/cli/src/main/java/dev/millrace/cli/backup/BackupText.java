@@ -116,6 +116,8 @@ public final class BackupText {
       }
       target.failure().ifPresent(why -> lines.add("  " + why));
     }
+    // A task without a report hasn't finished. If no server is running (`remote()` is false),
+    // nothing can be executing the task, so it was interrupted.
     status
         .task()
         .filter(task -> task.report().isEmpty())

@@ -11,7 +11,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Runs `backup ls TARGET BUCKET/PREFIX/`. It prints each file as it is read.
+/// Runs `backup ls TARGET BUCKET/PREFIX/`, which lists the files in a backup snapshot. It prints
+/// each file as it is read.
 final class SnapshotListing {
   private final ObjectName name;
   private final Session session;
@@ -35,6 +36,8 @@ final class SnapshotListing {
     }
   }
 
+  /// Passes the files in the folder `name`, or the single file with exactly that name, to `action`.
+  /// Returns the id of the snapshot that was read, which is the newest if `snapshot` is empty.
   private String read(
       BackupReader reader, Optional<String> snapshot, Consumer<BackupReader.SavedFile> action) {
     String id =

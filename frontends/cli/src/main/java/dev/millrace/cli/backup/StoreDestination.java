@@ -46,6 +46,8 @@ final class StoreDestination {
     // the file `a/b.txt`, `x/` becomes `x/b.txt`.
     String destinationSuffix =
         from.folder() == to.folder() ? "" : from.folder() ? "/" : from.lastName();
+    // The second argument of `Choices` skips the files that have since moved to another name. That
+    // applies to every `--conflicts` mode except `replace`.
     return new GetFiles(
         snapshot,
         from.bucket() + "/" + from.path(),

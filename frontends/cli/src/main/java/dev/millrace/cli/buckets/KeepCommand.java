@@ -135,6 +135,9 @@ public final class KeepCommand implements Command {
     return fields;
   }
 
+  /// Describes how long current files and old versions are kept. `rule.limits` combines the keep
+  /// rule's phrase with any S3 lifecycle limits, one per line. Its first argument is false for
+  /// current files, and true for old versions.
   private static String text(KeepRule rule, Versioning versioning) {
     String period = Durations.format(rule.periodMillis());
     String files =

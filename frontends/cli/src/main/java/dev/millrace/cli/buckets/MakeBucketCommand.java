@@ -41,6 +41,8 @@ public final class MakeBucketCommand implements Command {
                     + bucket.name()
                     + "': it keeps one copy of each file because there is only one node: back up any files that you can't afford to lose");
           } else if (!session.json()) {
+            // Explain the policy's overhead and fault tolerance if the bucket is erasure-coded, or
+            // if the cluster has enough machines for erasure coding to be worth suggesting.
             int machines = PolicyArguments.machineCount(session);
             if (bucket.policy() instanceof StoragePolicy.Erasure
                 || PolicyAdvice.suggestion(machines).isPresent()) {

@@ -35,6 +35,8 @@ public final class WhyCommand implements Command {
     fields.put("reason", why.reason());
     why.lifecycle().ifPresent(it -> fields.put("lifecycle", RecordJson.fields(it)));
     why.lock().ifPresent(it -> fields.put("lock", RecordJson.fields(it)));
+    // `requests` is the number of downloads. They are counted only in buckets where each download
+    // extends the version's life.
     session.printResult(
         fields,
         why.keptUntilMillis().map(end -> "until " + session.time(end)).orElse("no end")

@@ -20,8 +20,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Lists all unreadable file versions for `millrace health --lost`. The command fails if any
-/// version is lost, or if the node is still counting them. That count is called the *ledger*.
+/// Lists all unreadable file versions for `millrace health --lost`. It first asks for a fresh
+/// *ledger*, the node's count of versions by their number of copies, and searches the buckets only
+/// if that shows losses. The command fails if any version is lost, or if the count isn't finished.
 final class LostVersions {
   private LostVersions() {}
 

@@ -19,7 +19,11 @@ final class StoredSelection extends LookaheadIterator<Listed> {
   private final BucketName bucket;
   private final KeySelection selection;
   private final boolean versions;
+
+  /// The parts of the bucket's listing that remain to be read. A range is either one exact key or a
+  /// prefix, and may contain keys that the selection doesn't select.
   private final Deque<KeySelection.Range> ranges;
+
   private KeySelection.@Nullable Range range;
   private @Nullable StoredListing listing;
 

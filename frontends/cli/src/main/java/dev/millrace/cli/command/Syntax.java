@@ -24,6 +24,7 @@ import org.apache.commons.cli.UnrecognizedOptionException;
 /// Declares and parses the options and positional arguments (*words*) of one command. It is built
 /// only for the command that runs, because building it takes start-up time. See decision 17.
 public final class Syntax {
+  /// The value labels that mark an option as taking a file name, as `DIR` does in `--home DIR`.
   private static final Set<String> FILE_LABELS = Set.of("FILE", "DIR", "OUT");
 
   private final String name;
@@ -265,6 +266,9 @@ public final class Syntax {
     return word.startsWith("-") && word.length() > 1;
   }
 
+  /// Builds the error for an argument that the parser didn't recognize as an option. There are
+  /// special messages for a flag that was given a value (`--json=yes`), and for a GPU option on a
+  /// command that has `--cores`. Otherwise, the message suggests a similar option if there is one.
   private UsageException unknown(String word) {
     int value = word.indexOf('=');
     if (value > 0 && options.hasOption(word.substring(0, value))) {

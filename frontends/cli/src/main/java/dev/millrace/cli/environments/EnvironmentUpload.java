@@ -52,6 +52,8 @@ final class EnvironmentUpload implements AutoCloseable {
       Optional<ObjectInfo> before,
       Precondition condition) {
     String etag = Text.hex(md5.digest());
+    // `storedImage` is present only if the current version is this same image. If it already has
+    // all the new names, `merged` equals it, which allows the upload to be skipped.
     Optional<ImageInfo> storedImage =
         before
             .flatMap(it -> ImageInfo.in(it.metadata()))

@@ -255,6 +255,9 @@ final class AccountChanges {
   /// Whether other accounts may have changed the file since the requested time, other than by
   /// restoring earlier content.
   boolean othersChanged(List<Listed> history, Past past) {
+    // `old` holds the contents that the file had up to the requested time. A later entry counts if
+    // it has other content, and the log doesn't attribute it to the account. If the file was moved
+    // away, any later entry at its new name that isn't the account's counts too.
     Set<ContentTag> old =
         history.stream()
             .filter(it -> !it.deleteMarker() && it.storedMillis() <= sinceMillis)
@@ -270,7 +273,8 @@ final class AccountChanges {
             .anyMatch(id -> !isByUser(id));
   }
 
-  /// Whether the account has changed a file that has moved out of the selection.
+  /// Whether a file has moved out of the selection, and the account made its newest change. `later`
+  /// lists the newest change first.
   boolean changedOutside(Departure departure) {
     return !overlapsSelection(departure.to())
         && departure.later().stream().limit(1).anyMatch(this::isByUser);

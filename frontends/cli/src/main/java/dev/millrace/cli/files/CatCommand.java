@@ -51,6 +51,8 @@ public final class CatCommand implements Command {
     SelectionOptions options =
         new SelectionOptions(Reach.OBJECT, SelectionOptions.filter(arguments));
     SelectedObjects selected = SelectedObjects.of(files, name, options, false);
+    // A name that stands for exactly one key is opened directly. With wildcards or a filter, the
+    // matching files must be listed first.
     if (selected.selection().single() && !options.filtered()) {
       ObjectRef ref = name.ref(Optional.empty());
       write(

@@ -133,6 +133,8 @@ final class FolderDiff extends LookaheadIterator<FolderDiff.Step> {
         return new Step.Skipped(path, why);
       }
       case LocalTree.Found.Reserved(String key, Path path, String why) -> {
+        // First return the stored objects that sort before the reserved path. Then drop the stored
+        // object that has been read ahead, if it is at or under that path.
         if (listed != null && KeyOrder.compare(key, path(listed)) > 0) {
           return storedOnly(listed);
         }

@@ -188,6 +188,8 @@ final class FolderWatch {
     }
   }
 
+  /// Fails at the start if the user has made a mistake, such as naming a missing folder or bucket.
+  /// If the store is merely unavailable or in use by another process, this only warns.
   private void checkArguments() {
     Sync.requireFolder(options.source());
     var _ = scan();
@@ -337,6 +339,9 @@ final class FolderWatch {
   /// Reads an uploaded file again, because a program that writes through a memory mapping can
   /// change a file without changing any of its times. A file that can't be read is left to the
   /// upload, which reports the problem.
+  ///
+  /// If the file still matches its upload, it needs one check fewer. Otherwise it is *distrusted*:
+  /// it counts as changed, although its times are the same.
   private void verify(LocalTree.Found.File found) {
     Optional<UploadHistory.Entry> historyEntry = history.get(found.key());
     try {
@@ -407,6 +412,8 @@ final class FolderWatch {
         work.accept(new WatchUploads(attempt, options, files, history, report, clock, activity)));
   }
 
+  /// Deletes the stored copies of missing files, but only if the whole folder has been read and
+  /// uploaded. A full batch means that more files may still be waiting for upload.
   private void delete(Scan scan) {
     if (!scan.foldersWithErrors.isEmpty()
         || scan.due.size() == MAX_BATCH_FILES
@@ -424,6 +431,8 @@ final class FolderWatch {
     }
   }
 
+  /// Opens the store for one piece of work. Fails if the watcher started with a cluster and the
+  /// user has since logged out of it.
   private Session connect() {
     if (startedWithCluster && !session.access().leadsToCluster(session.home())) {
       throw new MillraceException(

@@ -61,7 +61,9 @@ public final class ListCommand implements Command {
         options.recursive()
             ? FolderView.items(selected.list(files), UnaryOperator.identity())
             : FolderView.of(files, selected, arguments.value("--delimiter").orElse("/"));
-    // An empty bucket or folder is not a failure.
+    // Report an error if the name selects nothing. An empty bucket is not an error, and neither is
+    // an empty folder. Such a folder has a marker (a key that ends in `/`), which `listing` hides
+    // but `selected.list` still finds.
     boolean listsWholeBucket = name.path().isEmpty() && !options.filtered();
     if (!listsWholeBucket && !listing.hasNext() && !selected.list(files).hasNext()) {
       session.report(selected.emptySelectionError(files));

@@ -55,7 +55,12 @@ final class MissingFiles {
   }
 
   private final FolderWatch.Options options;
+
+  /// The local files. `isPresent` means that the last scan found a file, whereas `contains` also
+  /// covers a file that has gone missing too recently to count as gone. `isWaiting` means that a
+  /// file still has to be uploaded.
   private final WatchedFiles files;
+
   private final UploadHistory history;
   private final Path heldFile;
   private final Path confirmedFile;
@@ -165,6 +170,7 @@ final class MissingFiles {
             .map(SpecialFileNames::folder)
             .collect(Collectors.toSet());
     for (String path : gone) {
+      // Skip a file that was never uploaded, or whose absence can't be confirmed right now.
       if (history.get(path).isEmpty() || !Files.notExists(local(path), LinkOption.NOFOLLOW_LINKS)) {
         continue;
       }
@@ -196,6 +202,7 @@ final class MissingFiles {
         markGone(path);
       }
     }
+    // Accept the folder's current drive, so that the watcher stops warning that it has changed.
     history.setProperty("drive", drives.driveOf(options.source()));
     heldChanged = true;
     deletionPending = true;
@@ -219,6 +226,8 @@ final class MissingFiles {
         });
   }
 
+  /// Whether the file's folder is no longer on the drive that held the file when it was uploaded,
+  /// as happens when that drive is disconnected.
   private boolean isOnMissingDrive(String path, Drives drives) {
     return history
         .get(path)
@@ -265,6 +274,9 @@ final class MissingFiles {
       // For a temporary file that isn't a journal, it is enough that its folder still exists.
       return journalEntry.isPresent() && Files.isDirectory(local(SpecialFileNames.folder(path)));
     }
+    // The database must still exist, without a conflict, and its uploaded version must be at least
+    // as new as the journal. Its age doesn't matter if the journal holds no data: it is empty, or
+    // is SQLite's shared-memory index.
     boolean holdsNoData = journalEntry.get().sizeBytes() == 0 || path.endsWith("-shm");
     return database
             .filter(name -> files.isPresent(name) && !files.isInConflict(name))
@@ -333,6 +345,8 @@ final class MissingFiles {
   void delete(LocalTree tree, Session session, TransferReport report) {
     ObjectName target = options.target();
     Sync sync = new Sync(session, options.upload(), true);
+    // Divide the stored files into those that also exist locally (`present`), and those that don't
+    // (`storedOnly`). Then narrow the latter down to the ones that may be deleted.
     List<Content> present = new ArrayList<>();
     Map<String, Listed> storedOnly = new HashMap<>();
     sync.compareStored(

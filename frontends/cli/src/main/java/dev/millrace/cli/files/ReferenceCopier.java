@@ -69,6 +69,7 @@ final class ReferenceCopier implements AutoCloseable {
     try (Parallel parallel = new Parallel(session.stop())) {
       while (listing.hasNext()) {
         Listed listed = listing.next();
+        // The key that this object gets in the target bucket.
         String key = selection.at(target.path(), listed.key().value());
         if (key.isEmpty() && listed.folderMarker()) {
           // The folder becomes the top of a bucket, which needs no marker.
@@ -101,13 +102,16 @@ final class ReferenceCopier implements AutoCloseable {
     affected.ifPresent(it -> it.movedTo(selection, target));
   }
 
-  // Rejects a copy of a name onto itself, which would do nothing, and a copy of a folder into
-  // itself, which would never end. The second is detected by mapping a made-up key inside the
-  // source to its target.
+  /// Rejects a copy of a name onto itself, which would do nothing, and a copy of a folder into
+  /// itself, which would never end. The second is detected by mapping a made-up key inside the
+  /// source to its destination. For example, copying `a` to `a/b/` maps `a/x` to `a/b/a/x`, which
+  /// is still inside `a/`.
   private void requireDistinctTarget(ObjectName source, KeySelection selection, ObjectName target) {
     if (!source.bucket().equals(target.bucket()) || selection.wildcards()) {
       return;
     }
+    // `under()` means that the source can only be a folder or bucket, as with `a/`. `single()`
+    // means that it can only be one object. A name such as `a` in a recursive copy may be both.
     String inside = selection.under() ? source.path() : source.path() + "/";
     boolean ontoItself =
         !selection.under() && selection.at(target.path(), source.path()).equals(source.path());

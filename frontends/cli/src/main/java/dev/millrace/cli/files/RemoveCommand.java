@@ -156,6 +156,8 @@ public final class RemoveCommand implements Command {
     /// Records the deletion, so that the console knows which files to bring back when the folder is
     /// restored.
     private void recordFolderDeletion(ObjectName name, TrashOperations.Period period) {
+      // `period` spans the times of the delete markers just created. The last scope is the name
+      // taken as a folder, or the folder in which its wildcards begin.
       KeyScope folder = AffectedLinksAndAnalyses.scopes(name, true).getLast();
       try {
         var _ =

@@ -162,6 +162,8 @@ record RestorePlanner(
     changes.markVisited(key);
     if (changes.wasMovedByUser(key, past)) {
       List<RestoreStep> steps = planRestoreAt(key, history, past, changes.sinceMillis());
+      // Even with no steps to take, the other accounts' changes must be checked if a file reached
+      // this key after the restore time and has been moved away again.
       boolean nothingToDo =
           steps.isEmpty() && past.departure().map(Departure::existed).orElse(true);
       return !nothingToDo && changes.othersChanged(history, past)

@@ -4,7 +4,8 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 
-/// What a restore does with one key.
+/// What a restore does with one key, to return it to its state at an earlier time (the *restore
+/// time*).
 sealed interface RestoreStep {
   /// Makes an earlier version of the key the current one.
   record Restore(Listed version, Listed current) implements RestoreStep {}
@@ -14,6 +15,7 @@ sealed interface RestoreStep {
   /// @param replaces whether the key currently has a file
   record CopyBack(ObjectRef version, ObjectKey key, boolean replaces) implements RestoreStep {}
 
+  /// Deletes a file that didn't exist at the restore time, because the user asked for that.
   record Remove(Listed current) implements RestoreStep {}
 
   /// Keeps a file that didn't exist at the restore time.

@@ -66,6 +66,7 @@ public final class StatCommand implements Command {
     session.field("created", session.time(found.createdMillis()));
     printFileAttributes(found, session);
     session.field("etag", found.etag());
+    // A very small file is stored in the catalog, so erasure coding doesn't apply to it.
     if (found.sizeBytes() > Limits.INLINE_BYTES) {
       PolicyArguments.erasureCodedBuckets(session).stream()
           .filter(bucket -> bucket.name().equals(found.bucket()))

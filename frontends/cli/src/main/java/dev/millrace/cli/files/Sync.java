@@ -51,7 +51,7 @@ final class Sync {
   private final boolean delete;
 
   /// Whether the local file system may have stored a downloaded file under a different name than
-  /// the one requested.
+  /// the one requested. For example, HFS+ decomposes accented letters, and FAT drops trailing dots.
   private boolean namesMayBeRewritten;
 
   Sync(Session session, FolderUpload.Settings settings, boolean delete) {
@@ -167,6 +167,7 @@ final class Sync {
             skipped.add(path);
           }
         }
+        // A folder that Millrace itself uses, such as a data disk, is left out on both sides.
         case FolderDiff.Step.Reserved _ -> {}
         case FolderDiff.Step.Failed failed -> throw failed.error();
         case FolderDiff.Step.Pair pair when pair.local().isPresent() ->
@@ -310,6 +311,8 @@ final class Sync {
         || LocalNames.forbiddenReason(target, pair.path()).isPresent()) {
       return false;
     }
+    // Walk down to the first part of the path that isn't a folder. It is in the way if it exists
+    // and isn't the last part. If all parts are folders, a folder has the file's own path.
     Path path = target;
     for (Iterator<String> names = List.of(pair.path().split("/", -1)).iterator();
         names.hasNext(); ) {
@@ -406,6 +409,7 @@ final class Sync {
     }
   }
 
+  /// The `--delete` pass of a download: removes the local files that have no stored object.
   private void removeLocal(Path target, ObjectName source, TransferReport report) {
     FolderDiff sides = diff(localTreeWithoutFollowingLinks(target), source);
     while (sides.hasNext()) {

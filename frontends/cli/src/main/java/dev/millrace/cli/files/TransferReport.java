@@ -45,6 +45,9 @@ public final class TransferReport implements AutoCloseable {
   private final boolean live;
 
   private final Progress progress;
+
+  /// The JSON array that gets one element per file. It is null for text output, and for a `live`
+  /// report, which prints a separate JSON object for each change.
   private final @Nullable JsonOut json;
 
   @GuardedBy("this")

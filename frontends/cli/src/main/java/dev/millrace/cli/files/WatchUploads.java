@@ -83,7 +83,11 @@ final class WatchUploads {
   private final Listener listener;
   private final FolderUpload upload;
   private final Drives drives = new Drives();
+
+  /// The current stored version of each file in the batch, by its path within the watched folder.
   private final Map<String, Listed> stored = new HashMap<>();
+
+  /// The versions in `stored` whose data the store has lost.
   private final Set<ObjectRef> lost = new HashSet<>();
 
   /// Updates to `files` and `history`, which aren't thread-safe. Transfers queue them here, and the
@@ -235,8 +239,14 @@ final class WatchUploads {
     private final LocalFile file;
     private final String drive;
     private final Optional<Entry> historyEntry;
+
+    /// The file's current version in the store, if it has one.
     private final Optional<Listed> current;
+
+    /// The file's size and tail checksum at its last upload, used to recognize an append.
     private final Optional<WatchedFiles.Growth> growth;
+
+    /// The local file's MD5, or null until it is first needed.
     private @Nullable String md5;
 
     Transfer(Due due) {
@@ -289,6 +299,9 @@ final class WatchUploads {
     /// copy, a conflict is reported. A stored copy whose data has been lost is not a conflict, and
     /// is always uploaded again.
     private void compareAndStore(ObjectKey key) {
+      // `readable` is the stored version, unless its data is lost. `unchanged` is the history
+      // entry, if the local file hasn't changed since. `same` is the readable version, if it has
+      // the local file's content.
       Optional<Listed> readable =
           current.filter(listed -> !lost.contains(listed.in(target.bucket())));
       Optional<Entry> unchanged = historyEntry.filter(this::isUnchangedSince);

@@ -392,7 +392,10 @@ final class WatchedFiles {
     state.growth = new Growth(state.sizeBytes, tailChecksum, nowNanos, intervalNanos);
   }
 
-  /// Records that the store has the file's content, and schedules the next of its remaining checks.
+  /// Records that the store has the file's content, and schedules its next verification.
+  ///
+  /// @param checks how many verifications remain, from 0 to [#VERIFICATIONS]. The first is due
+  ///   after six times the settle time, and the second at least an hour later
   void recordStored(String path, int checks, long nowNanos) {
     long firstCheckNanos = FIRST_CHECK_SETTLES * settleNanos;
     conflicts.remove(path);

@@ -115,8 +115,8 @@ final class WholeMove {
     report(move(request));
   }
 
-  /// Returns the renames for one source. A name selects both the file and the folder with that
-  /// name, and a wildcard selects each matching file.
+  /// Returns the renames for one source. With `--recursive`, a name selects both the file and the
+  /// folder with that name. A wildcard selects each matching file.
   private List<Renamed> renames(ObjectName source, ObjectName target, SelectionOptions options) {
     Files files = session.files();
     SelectedObjects selected = SelectedObjects.of(files, source, options, true);
@@ -153,7 +153,8 @@ final class WholeMove {
   }
 
   /// Works out the destination of a file or folder. A `KeySelection` can only map file keys, so a
-  /// folder is mapped by way of a dummy key inside it.
+  /// folder is mapped by way of a dummy key inside it. For example, if `a/x` would go to `b/a/x`,
+  /// the folder `a/` goes to `b/a/`.
   static Renamed rename(KeyScope from, KeySelection selection, ObjectName target) {
     String dummyName = from.folder() ? "x" : "";
     String place = selection.at(target.path(), from.path() + dummyName);

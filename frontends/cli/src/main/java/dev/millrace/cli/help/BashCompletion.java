@@ -19,6 +19,8 @@ import java.util.stream.Collectors;
 /// The function `_millrace` scans the line typed so far to find the command, the program and any
 /// option that awaits a value. It then calls the matching table, and offers what the variables say.
 public final class BashCompletion {
+  /// The start of the script. It defines `_millrace_ask`, which gets bucket names, keys or job ids
+  /// from a running node, and prints nothing if no node is running.
   private static final String HEAD =
       """
       # Completion of millrace for bash, made by 'millrace completion bash'. In ~/.bashrc:
@@ -34,6 +36,16 @@ public final class BashCompletion {
 
       """;
 
+  /// The part of the script that follows the tables. `_millrace` splits the line at spaces itself,
+  /// because bash also splits words at `:` and `=`, which would break up `mr://lab/a`. It then
+  /// completes the current word as one of three things:
+  ///
+  /// 1. The value of the preceding option, as in `--level VALUE`.
+  /// 2. The value within the word, as in `--level=VALUE`.
+  /// 3. An option name if the word begins with `-`, and otherwise a command or an argument.
+  ///
+  /// Bash replaces only the text after the word's last `:`, so the text up to there is finally
+  /// removed from each completion. No space is added after a sole completion that ends with `/`.
   private static final String BODY =
       """
       # Takes the lines on standard input as replies.
@@ -143,6 +155,8 @@ public final class BashCompletion {
     }
     script.append("  esac\n}\n\n# What run takes with a program.\n");
     script.append("_millrace_program() {\n  case $1 in\n");
+    // Each program is also offered the general options of `run`, which are those that the help
+    // lists under no heading, except for `--exec`.
     List<String> runOptions =
         manual.commands().stream()
             .filter(command -> command.name().equals("run"))

@@ -11,9 +11,10 @@ import java.util.stream.Collectors;
 public final class PageText {
   private static final int WIDTH = 100;
 
-  /// The largest column at which explanations begin. A longer label gets its own line.
+  /// The longest label that has its explanation beside it. A longer label gets its own line.
   private static final int MAX_LABEL = 24;
 
+  /// The indent for an option without a short name, so that all long names line up.
   private static final String NO_SHORT_NAME = "    ";
 
   private final StringBuilder page = new StringBuilder();

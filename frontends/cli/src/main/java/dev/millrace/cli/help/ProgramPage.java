@@ -3,11 +3,12 @@ package dev.millrace.cli.help;
 import dev.millrace.base.Text;
 import java.util.List;
 
-/// The description of a program for `run`.
+/// The help page for a program that `millrace run` can run.
 ///
 /// @param usage for example `compress [--level 1..19] [--format zstd|gzip]`
 /// @param example what to type after `millrace run`
-/// @param words the positional arguments before the inputs, each with its label as the long name
+/// @param words the positional arguments that come before the inputs. They are described like
+///   options, with `longName` holding the argument's label in the usage line
 public record ProgramPage(
     String name,
     String usage,

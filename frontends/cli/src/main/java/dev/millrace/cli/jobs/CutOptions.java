@@ -49,7 +49,7 @@ final class CutOptions {
   /// Returns the `Cut` for inputs that aren't split, and rejects the options that would split them.
   /// `--keep-header` and `--header-prefix` are still allowed, because they also merge the headers
   /// of the tasks' outputs. With `--each`, outputs aren't joined, so those two are rejected as
-  /// well.
+  /// well. `--split whole` is always allowed, because it also means "don't split".
   ///
   /// @param option the option that rules out splitting: `--each`, `--rows` or `--as-file`
   private static Cut unsplitCut(Arguments arguments, String option) {

@@ -181,6 +181,9 @@ final class EachOutputs implements RunOutput {
         .forEach(written::remove);
   }
 
+  /// Removes the orphans if `--prune` was given, and prints a notice that lists them. Without
+  /// `--prune`, it lists all orphans as kept. With it, it lists only those that were removed: a
+  /// file that the user has modified stays, and gets a notice of its own.
   private void handleOrphans(WrittenFiles written, Session session) {
     Set<String> orphanedOutputs = new HashSet<>();
     for (Written file :

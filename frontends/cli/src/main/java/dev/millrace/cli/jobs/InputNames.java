@@ -31,7 +31,8 @@ final class InputNames {
         name.startsWith(namePrefix) && selection.selects(name.substring(namePrefix.length())));
   }
 
-  /// Maps each output to the name of its main input.
+  /// Maps each output to the full name of its main input. Other inputs, such as the companion files
+  /// that are processed together with a main input, have no output of their own.
   Map<String, String> byOutput(Program program) {
     Predicate<String> main = program.settings().companions().mainAmong(byLabel.keySet());
     Map<String, String> byOutput = new HashMap<>();

@@ -38,8 +38,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// `millrace inputs` lists the copies of local files that were uploaded as job inputs or with
-/// `--ship`, or deletes them before they expire. A running job and a rule keep the copies that they
-/// need.
+/// `--ship` (files that a job's program needs, such as scripts), or deletes them before they
+/// expire. Copies that a running job or an automation rule needs are kept.
 public final class InputsCommand implements Command {
   @Override
   public void define(Syntax syntax) {
@@ -168,7 +168,7 @@ public final class InputsCommand implements Command {
             + ByteUnits.format(bytes.get()));
   }
 
-  // Destroys a copy. Returns false if another command has already removed it.
+  /// Destroys a copy. Returns false if another command has already removed it.
   private static boolean tryDestroy(Files files, Copy copy) {
     return Failures.tolerating(
         Set.of(ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION),

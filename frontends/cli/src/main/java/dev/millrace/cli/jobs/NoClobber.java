@@ -53,7 +53,7 @@ final class NoClobber {
         : options;
   }
 
-  /// Protects a local file, if the option was given.
+  /// If the option was given, returns a local output that may not replace an existing file.
   static RunOutput apply(Arguments arguments, RunOutput sink) {
     return arguments.flag(RunArguments.NO_CLOBBER) && sink instanceof RunOutput.Local local
         ? new RunOutput.Local(local.target(), local.file(), false)

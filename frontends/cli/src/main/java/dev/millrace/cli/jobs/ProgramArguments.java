@@ -42,7 +42,10 @@ final class ProgramArguments {
   private final Set<String> flags = new HashSet<>();
   private final Map<String, List<String>> values = new HashMap<>();
   private Optional<String> firstUnsupportedOption = Optional.empty();
+
+  /// The index in `words` of the next word to read.
   private int next;
+
   private boolean afterDoubleHyphen;
 
   private ProgramArguments(List<String> words, InstructionInfo program) {
@@ -65,8 +68,8 @@ final class ProgramArguments {
     return program.options().stream().filter(option -> option.use() == Use.WORD).toList();
   }
 
-  /// Returns the values of optional positional arguments, which may precede the inputs and aren't
-  /// files.
+  /// Returns the words that the instruction accepts as optional positional arguments, such as `md5`
+  /// in `checksum md5 INPUT`. They may precede the inputs, and aren't files.
   static List<String> optionalChoices(InstructionInfo program) {
     return positionalOptions(program).stream()
         .filter(word -> !word.usual().isEmpty())

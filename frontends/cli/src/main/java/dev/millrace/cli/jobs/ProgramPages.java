@@ -78,6 +78,8 @@ public final class ProgramPages {
         name, "", session.access().programs().stream().map(InstructionInfo::name).toList());
   }
 
+  /// Whether it is worth asking a node for its programs: this machine has plug-ins, or its data
+  /// directory leads to a cluster, whose other machines may have some.
   private static boolean mayHavePlugins(Session session) {
     return hasPlugins(session) || testHome(session, session.access()::leadsToCluster);
   }
@@ -109,6 +111,9 @@ public final class ProgramPages {
         info.name(), info.usage(), info.description(), info.example(), words, options);
   }
 
+  /// Builds the help line for an option, or for a positional argument (`WORD`), which is listed
+  /// under the name of its value. `option.called()` is that name, such as `CHAR`, and the last
+  /// element of `option.typed()` is the option's longest spelling, such as `--lines`.
   private static OptionLine line(Option option) {
     String text = option.description();
     if (!option.usual().isEmpty()) {

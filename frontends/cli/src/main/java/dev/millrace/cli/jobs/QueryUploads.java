@@ -95,7 +95,7 @@ final class QueryUploads {
   }
 
   /// Returns a path to the name's folder that leads through the root of its Delta table. Returns
-  /// empty if the name isn't in a table, or is already written that way.
+  /// empty if the name isn't in a table, is already written that way, or matches no Parquet file.
   private Optional<String> folderInTable(StoredName name) {
     Path folder = LocalInputs.realPath(session.path(expandHome(name.folder())));
     Path table = deltaTables.enclosingTable(folder).orElse(null);

@@ -59,6 +59,8 @@ public final class RetryCommand implements Command {
     // A job that was given no output wrote to the system bucket for results. Its rerun gets a new
     // key there, whereas an output that the user named is written again.
     boolean hasNamedOutput = !spec.outputBucket().equals(BucketName.RESULTS);
+    // If the job was not allowed to replace certain files (`protectsFiles`), its rerun may replace
+    // the job's own outputs and what the job could have replaced, but nothing saved since.
     return jobs.submit(
         new JobRequest(
             spec.program(),

@@ -54,6 +54,7 @@ public final class RulesCommand implements Command {
 
   @Override
   public void define(Syntax syntax) {
+    // `--*` stands for all of the command's options that none of these usage strings lists.
     syntax.actions(
         "ls",
         "add NAME INPUT [PROGRAM…] --output --exec --template --answer --findings --include --exclude --quiet-time --each-version --prune --*",

@@ -155,8 +155,8 @@ public final class RunInputs {
     local.refuseAsOutput(output);
   }
 
-  /// Returns the names of all checked inputs. Stored prefixes are expanded by listing their
-  /// objects.
+  /// Returns the label and full name of each checked input, for `--each`. The full name is
+  /// `mr://BUCKET/KEY` or an absolute path. Stored prefixes are expanded by listing their objects.
   InputNames names() {
     InputNames all = new InputNames();
     rows.forEach(label -> all.add(label, label));
@@ -322,6 +322,7 @@ public final class RunInputs {
       }
       parallel.finish();
     }
+    // A label is the path below the folder. Unless labels are relative, the folder precedes it.
     String head = useRelativeLabels ? "" : argument.endsWith("/") ? argument : argument + "/";
     found.forEach(one -> addInput(Objects.requireNonNull(stored.get(one.key())), head + one.key()));
     if (!local.emptyFoldersIn(argument).isEmpty()) {

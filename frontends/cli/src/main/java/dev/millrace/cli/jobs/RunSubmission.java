@@ -28,6 +28,8 @@ final class RunSubmission {
   private final boolean json;
   private final boolean showProgress;
   private final boolean showLogs;
+
+  /// The table given with `--rows`, for each of whose rows the command runs once.
   private final Optional<RowsFile> rows;
 
   RunSubmission(
@@ -77,6 +79,7 @@ final class RunSubmission {
         "there are too many inputs for one job, so they were divided among "
             + batches.size()
             + " jobs");
+    // Every batch but the last only publishes its outputs in the store. The last one uses `sink`.
     RunOutput stored = new RunOutput.Published(sink.storeDestination().orElseThrow());
     List<JobProgress> succeeded = new ArrayList<>();
     for (int i = 0; i < batches.size(); i++) {

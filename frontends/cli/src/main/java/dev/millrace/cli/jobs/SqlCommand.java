@@ -79,11 +79,16 @@ public final class SqlCommand implements Command {
         .example("millrace sql --file q.sql -o mr://ward/summary.parquet");
   }
 
+  /// Uploads the local files that the query mentions, and runs the query as a job. The result is
+  /// streamed to its destination, except for the default table view, which is collected in memory
+  /// and then printed in aligned columns.
   @Override
   public void run(Arguments arguments, Session session) {
     Optional<String> output = arguments.value("-o").filter(name -> !name.equals("-"));
     ResultFormat format = format(arguments, output, session);
     NoClobber.check(arguments, output, false, session);
+    // Rewrite the local paths in the query: use `/` on Windows, and make a path inside a Delta Lake
+    // table start at the table's root folder.
     var query =
         new Query(
             QueryUploads.throughDeltaTables(
@@ -109,6 +114,8 @@ public final class SqlCommand implements Command {
               sink.storeDestination().map(name -> name.ref(Optional.empty())),
               NoClobber.apply(arguments, options),
               arguments.flag("--fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED);
+      // Wait for the job, without the options for progress and logs. With `--json`, the job is
+      // described in JSON only if the rows go to a file, and so leave standard output free.
       new RunSubmission(
               session, false, session.json() && output.isPresent(), false, false, Optional.empty())
           .run(request, sink);

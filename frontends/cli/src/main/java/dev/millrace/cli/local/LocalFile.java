@@ -79,6 +79,8 @@ public record LocalFile(
         SpecialFiles.isFile(path, attributes)
             ? Kind.REGULAR
             : attributes.isSymbolicLink() ? Kind.LINK : Kind.SPECIAL;
+    // A file that the kernel generates, as in `/sys`, reports a false size. For such a file,
+    // `generated` holds the real length, and the file counts as special.
     Optional<Long> generated =
         kind == Kind.REGULAR ? GeneratedFiles.length(path, attributes.size()) : Optional.empty();
     return new LocalFile(

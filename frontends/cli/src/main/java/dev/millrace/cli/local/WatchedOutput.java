@@ -20,12 +20,17 @@ public final class WatchedOutput extends FileSink {
   private long writtenBytes;
   private Optional<MillraceException> failure = Optional.empty();
 
+  /// Creates a stream that writes to `sink`.
+  ///
+  /// @param name the destination's name in error messages
+  /// @param progress receives the total number of bytes written so far
   public WatchedOutput(String name, OutputStream sink, StopSignal stop, LongConsumer progress) {
     this(name, sink, Optional.empty(), stop, progress);
   }
 
   /// Creates a stream that writes to a file. A node on the same machine may instead write to the
-  /// file directly, and report that through `writtenElsewhere`.
+  /// file directly, at [#path]. It then reports its total so far through [#writtenElsewhere], and a
+  /// failure through [#failedElsewhere].
   public WatchedOutput(Path name, AtomicFile file, StopSignal stop, LongConsumer progress) {
     this(PathNames.shown(name), file.stream(), Optional.of(file), stop, progress);
   }

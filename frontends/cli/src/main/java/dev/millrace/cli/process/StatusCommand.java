@@ -104,6 +104,7 @@ public final class StatusCommand implements Command {
   }
 
   private static String describe(ClusterStatus status) {
+    // A node is "open" if it has a session with the leader and is responding.
     long liveNodes =
         status.members().stream().filter(member -> member.liveness() == Liveness.OPEN).count();
     return "its cluster is %s, with %s of %s open"

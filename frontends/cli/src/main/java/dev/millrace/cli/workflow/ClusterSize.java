@@ -11,7 +11,7 @@ import java.util.List;
 ///
 /// @param workers the resources of each worker; never empty
 record ClusterSize(List<Resources> workers) {
-  /// The minimum resources of a step.
+  /// The minimum resources of a step: 8 MiB and 10 millicores (a hundredth of a core).
   private static final Resources SMALLEST = new Resources(8 * ByteUnits.MIB, 10);
 
   ClusterSize {

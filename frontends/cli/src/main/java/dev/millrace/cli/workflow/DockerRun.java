@@ -21,7 +21,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Parses the arguments of `docker run` and `podman run`.
+/// Parses the arguments of `docker run` and `podman run`, so that `millrace workflow` can run the
+/// container as a job (a *step*) in Millrace's own sandbox.
+///
+/// In the option lists below, `|` separates the names of one option, and a final `=` means that it
+/// takes a value: `--memory|-m=` accepts `--memory 2g` and `-m 2g`.
 final class DockerRun {
   static final String NO_GPUS =
       "steps can't use GPUs or other devices: run this step outside 'millrace workflow'";
@@ -185,6 +189,7 @@ final class DockerRun {
       throw namedVolume(text);
     }
     boolean writable = parts.length == 2 || isWritable(parts[2], text);
+    // The source isn't required to exist (`false`), unlike that of a `--mount`.
     request.volumes.add(
         new Volume(directory.resolve(parts[0]), containerPath(parts[1]), writable, false));
   }

@@ -13,7 +13,8 @@ import java.util.Optional;
 /// Builds the environment variables and options for a workflow engine, such as Nextflow. They make
 /// the engine use containers, and size its work by the cluster instead of this PC. The variables of
 /// all supported engines are always set, so they also reach an engine that a script starts. The
-/// user's own settings take precedence.
+/// user's own resource limits take precedence, but some other settings are overridden, such as the
+/// container backend and the image cache.
 ///
 /// The engine works in a stored folder that is mounted on this PC (the *mount*), and each container
 /// that it starts runs as a job (a *step*). The helper files written here go into the run's private
@@ -39,8 +40,12 @@ final class EngineSetup {
   private final RunSettings run;
   private final StandIns standIns;
   private final Path mount;
+
+  // The resources that the engine is told to use: the cluster's totals times `OVERSUBSCRIPTION`.
   private final int cores;
   private final long memoryBytes;
+
+  /// The number of cores of the largest worker, which limits a single step.
   private final int largestCores;
 
   EngineSetup(RunSettings run, StandIns standIns, Path mount) {

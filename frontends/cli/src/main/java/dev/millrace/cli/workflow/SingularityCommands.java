@@ -153,6 +153,8 @@ final class SingularityCommands {
     var request =
         new ContainerRequest(
             reference(words.getFirst(), directory), words.subList(1, words.size()));
+    // `exec` runs the command directly, so it replaces the image's entry point with an empty one.
+    // `run` keeps the image's entry point.
     request.entrypoint = exec ? Optional.of(List.of()) : Optional.empty();
     request.readsInput = true;
     request.removeAfterExit = true;
@@ -200,6 +202,7 @@ final class SingularityCommands {
       DockerRun.variableLines(file, call.workingDirectory(), folder::readText)
           .forEach(line -> assignments.add(assignment(line)));
     }
+    // Split only at commas that start another assignment: `A=1,2,B=3` gives `A=1,2` and `B=3`.
     for (String text : parsed.values("--env")) {
       assignments.addAll(List.of(text.split(",(?=[A-Za-z_]\\w*=)", -1)));
     }
@@ -240,7 +243,9 @@ final class SingularityCommands {
     Path directory = call.workingDirectory();
     boolean contained =
         Set.of("--contain", "--containall", "--compat").stream().anyMatch(parsed::flag);
-    // Singularity binds the home directory by default. Bind the workflow's folder in its place.
+    // Singularity binds the home directory by default. Bind the workflow's folder in its place, or
+    // with `--no-home` only the caller's directory. A `Volume` is a bind mount, and its two flags
+    // mean that it is writable and that its source must exist.
     if (!contained && !parsed.flag("--no-home")) {
       request.volumes.add(new Volume(folder.root(), folder.root().toString(), true, true));
     } else if (!contained && folder.contains(directory)) {

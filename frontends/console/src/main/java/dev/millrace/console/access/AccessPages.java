@@ -75,6 +75,8 @@ public final class AccessPages {
       String url) {
     AccessReport report;
     try {
+      // The last argument of `ListAccess` selects only policies and ACLs, which is enough if there
+      // are no accounts to check.
       report =
           request.call(
               AccessOperations.LIST, new ListAccess(place, Optional.empty(), accounts.isEmpty()));

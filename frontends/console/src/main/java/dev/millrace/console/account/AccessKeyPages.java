@@ -57,6 +57,7 @@ public final class AccessKeyPages {
 
   private static void create(ConsoleRequest request) {
     Form form = request.form();
+    // The first empty value selects the caller's own account, and the last means no policy.
     var apiRequest =
         new AccessKeyOperations.CreateKey(
             Optional.empty(),

@@ -111,9 +111,12 @@ public final class PeoplePages {
             form.optional("full-name"),
             form.optional("email"));
     User user = request.call(AccountOperations.ADD_USER, apiRequest);
+    // Take the S3-only capabilities, such as creating buckets, away from the new user. The result
+    // is a warning if that isn't possible yet, and otherwise empty.
     String withheldAccessNote = AccessPages.withholdS3Capabilities(request, user);
-    // The invitation dialog has no place for that warning. After a failure, the administrator sees
-    // the warning instead, and can send the invitation from the account's page.
+    // An account without a password normally goes straight to the invitation dialog. That dialog
+    // has no place for the warning, so if there is one, the administrator sees it instead, and can
+    // send the invitation from the account's page.
     if (!user.hasPassword() && withheldAccessNote.isEmpty()) {
       PersonForms.invite(request, name);
       return;

@@ -31,10 +31,11 @@ public final class SettingsPages {
   private static final long MAX_DAYS = 36_500;
 
   public record Entry(Bucket bucket, KeepRule rule) {
-    /// Returns lines that say how long current files are kept and locked. `rule.limits` gives a
-    /// line for each S3 lifecycle rule, and one for the retention rule. If the retention rule is
-    /// `byRequests`, each download keeps a file for another period.
+    /// Returns lines that say how long current files are kept and locked. There is one for each S3
+    /// lifecycle rule, then usually one for the retention rule, and one for any default lock.
     public List<String> files() {
+      // A `byRequests` rule keeps a file for one period per download. Any other retention rule
+      // never expires current files.
       String kept = rule.byRequests() ? period(rule.periodMillis()) + " per download" : "Forever";
       Optional<String> lock =
           bucket

@@ -41,6 +41,10 @@ public record EcgStrip(
   public record Mark(String x, String letter) {}
 
   /// Builds a strip that starts at `from` seconds.
+  ///
+  /// @param samples the signal, as the lowest and highest value in each short span of time
+  /// @param beats the heartbeats. A column's value is the ordinal of the beat's `BeatLabel`
+  /// @param unit the unit of the samples, such as `mV`
   static EcgStrip of(
       String title,
       double seconds,

@@ -26,6 +26,7 @@ public record Histogram(List<Bar> bars) {
       return percent < 80 ? "deep" : percent < 90 ? "low" : "usual";
     }
 
+    /// Returns the left edge of the drawn bar, which leaves 8% of `width` free on each side.
     public String x() {
       return length(left + width * 0.08);
     }

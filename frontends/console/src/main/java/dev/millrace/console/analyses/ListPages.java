@@ -48,7 +48,8 @@ public final class ListPages {
   ///
   /// @param roots the top-level folders that the user can read
   /// @param after the key after which this page begins, or an empty string
-  /// @param rows the page's rows, in display order
+  /// @param rows the page's rows, in display order. A recording has one row for each person in it,
+  ///   or a single row if it has no result
   public record View(
       Folder folder,
       List<Folder> roots,
@@ -154,6 +155,7 @@ public final class ListPages {
           + (notJudged > 0 ? " " + notJudged + " could not be judged." : "");
     }
 
+    /// Counts the recordings in which at least one row has this outcome.
     private long count(Outcome outcome) {
       return rows.stream()
           .filter(cohortRow -> cohortRow.outcome().equals(Optional.of(outcome)))

@@ -49,7 +49,9 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
   private static final Comparator<String> BY_BYTES =
       Comparator.comparing(key -> key.getBytes(UTF_8), Arrays::compareUnsigned);
 
+  /// Builds the page that begins after the key `after`, which is empty for the first page.
   static RecordingList of(Millrace millrace, Folder folder, String after) {
+    // List the files into `stored`, choose the keys that get a row, and then find their analyses.
     Set<String> stored = new HashSet<>();
     Optional<String> end = readKeys(millrace.files(), folder, after, stored);
     Map<String, Analysis> analyses = newestByKey(millrace, folder);

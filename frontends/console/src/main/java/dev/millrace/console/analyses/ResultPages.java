@@ -80,6 +80,9 @@ public final class ResultPages {
         .map(input -> ObjectRef.current(input.bucket(), input.key()));
   }
 
+  /// Finds the analysis that produced a result. Normally `folder.path()` is the result folder. If
+  /// `folder.ofRecording()` is true, it is the key of the recording instead, which is how a user
+  /// who may read the recording but not its result folder reaches the result.
   private static Optional<Analysis> analysis(ConsoleRequest request, ResultFolder folder) {
     if (folder.ofRecording()) {
       var recording = new UseOperations.OfFiles(folder.bucket(), List.of(folder.path()));

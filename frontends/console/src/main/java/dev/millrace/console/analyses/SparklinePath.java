@@ -34,6 +34,8 @@ public record SparklinePath(String sign, String path) {
       // Draw a rectangle for each step (time interval) that has values. If the previous step is
       // adjacent, extend the rectangle to meet it, so that a jump appears as a line.
       int before = i > 0 && steps.get(i - 1) + 1 == steps.get(i) ? i - 1 : i;
+      // The path moves to the rectangle's top left corner (`M`), goes right by `width` (`h`), down
+      // to its bottom (`V`), and left by `width` again (`%3$` reuses that argument).
       path.append(
           String.format(
               Locale.ROOT,

@@ -92,6 +92,8 @@ public final class StartPages {
         ListPages.url(Folder.of(request), ""));
   }
 
+  /// Stores Millrace's synthetic sample recordings in a subfolder of the current folder, and starts
+  /// their analyses.
   private static void samples(ConsoleRequest request) {
     Folder folder = Folder.of(request);
     if (new ResultPreview(request)
@@ -109,6 +111,8 @@ public final class StartPages {
     request.done("Added the synthetic samples", ListPages.url(folder, ""));
   }
 
+  /// Describes, for the preview, results that are written to `subfolder` and derive from the files
+  /// in `folder`.
   private static ResultPreview.Destination destination(Folder folder, String subfolder) {
     return new ResultPreview.Destination(
         new KeyScope(folder.bucket(), folder.prefix() + subfolder),

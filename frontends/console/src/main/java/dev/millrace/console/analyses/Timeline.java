@@ -33,8 +33,9 @@ public record Timeline(Optional<LocalDateTime> start, Optional<ZoneOffset> offse
     }
   }
 
-  /// Returns the time at second 0 for the page's script, in seconds since 1970. The text is empty
-  /// when the recording has no date.
+  /// Returns the time at second 0 for the page's script, in seconds since 1970. The recording's
+  /// clock time is treated as if it were UTC, whatever its `offset`. The text is empty when the
+  /// recording has no date.
   public String origin() {
     return start
         .map(time -> Double.toString(time.toInstant(ZoneOffset.UTC).toEpochMilli() / 1000.0))

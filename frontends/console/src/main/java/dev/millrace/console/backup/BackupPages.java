@@ -86,6 +86,8 @@ public final class BackupPages {
     routes.post(PATH + "/schedule", BackupPages::schedule);
     // A store that was restored from a backup stays paused until an administrator confirms the
     // restore. `/expiring` is a dry run that shows what would then expire, and `/resume` confirms.
+    // The first argument of `ResumeStore` says whether to re-enable the accounts and bucket
+    // policies that the restore disabled, and the second requests a dry run.
     routes.get(
         PATH + "/expiring",
         request ->

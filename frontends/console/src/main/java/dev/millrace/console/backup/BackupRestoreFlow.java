@@ -72,7 +72,8 @@ public final class BackupRestoreFlow {
   }
 
   /// Starts the first dry run. Its choices skip files that differ from the backup or have been
-  /// moved, so that only missing files are restored.
+  /// moved (`Choices(SKIP, true)`), so that only missing files are restored. The two boolean
+  /// literals in `GetFiles`, `replace` and `dryRun`, are placeholders that [#start] overwrites.
   void begin() {
     var place = SnapshotPages.Place.of(request);
     var files =

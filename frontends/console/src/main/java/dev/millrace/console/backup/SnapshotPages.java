@@ -21,6 +21,7 @@ public final class SnapshotPages {
 
   /// A folder in a snapshot.
   ///
+  /// @param target the name of the backup target that holds the snapshot
   /// @param folder `BUCKET/PREFIX/`, or an empty string for the list of buckets
   public record Place(String target, String snapshot, String folder) {
     static Place of(ConsoleRequest request) {

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /// An address for a client to connect to.
 ///
 /// @param chain the certificates that the client must be configured to trust, starting with the
-///   server's
+///   server's. It is empty if the client needs no such setup, as with plain HTTP or a proxy
 record ClientTarget(String url, List<X509Certificate> chain) {
   Optional<String> fingerprint() {
     return chain.stream().findFirst().map(it -> Fingerprint.of(it).text());

@@ -45,6 +45,9 @@ public record AdjacentFiles(
             .findFirst());
   }
 
+  /// Lists the folder from its start to find the file before `key`. Returns empty if `key` is the
+  /// first file, or isn't found within `MAX_PAGES` pages. A folder marker (the empty object that
+  /// represents the folder itself) doesn't count as a file.
   private static Optional<ObjectKey> previous(Files files, Folder folder, ObjectKey key) {
     Optional<ObjectKey> previous = Optional.empty();
     Optional<String> after = Optional.of("");

@@ -69,6 +69,7 @@ public final class FileChanges {
       request.dialog("files/delete-for-good", selection);
       return;
     }
+    // Skip the files that have changed since the user saw a confirmation dialog.
     var preview = new ChangePreview(request);
     Batch batch =
         preview.withoutChanged(
@@ -97,6 +98,8 @@ public final class FileChanges {
         permanent || times.getCount() == 0
             ? Map.of()
             : Map.of("from", Long.toString(times.getMin()), "to", Long.toString(times.getMax()));
+    // Record when folders were deleted. The period tells the files that were deleted with them
+    // apart from those that were already in the trash.
     if (!period.isEmpty() && !selection.folders().isEmpty()) {
       request.call(
           TrashOperations.NOTE_DELETION,
@@ -182,7 +185,10 @@ public final class FileChanges {
 
   /// If another batch remains, responds with the form that submits it and returns true.
   ///
-  /// @param position the fields that say where the next batch begins
+  /// @param action the path to which the form is submitted, such as `/delete`
+  /// @param verb the start of the progress message, such as `Deleting`
+  /// @param position the fields that say where the next batch begins, or empty if none remains
+  /// @param count the number of files in the batch that this request has processed
   static boolean continueIfUnfinished(
       ConsoleRequest request,
       String action,

@@ -100,6 +100,9 @@ public final class FilePages {
     request.page("files/compare", new Compared(diff, versions));
   }
 
+  /// Makes an old version current again. If that would destroy, lock or expose something, the user
+  /// first gets a confirmation dialog. The query parameter `current` is the version that the user
+  /// saw as the newest, and the restore fails if the file has changed since.
   private static void restore(ConsoleRequest request) {
     Files files = request.files();
     ObjectInfo old = files.stat(ref(request));

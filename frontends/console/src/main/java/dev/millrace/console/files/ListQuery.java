@@ -34,7 +34,10 @@ public record ListQuery(boolean deleted, Order order, ListingCursor cursor) {
         : sizes;
   }
 
-  /// Returns whether the folders on a page are in the requested order.
+  /// Returns whether the folders on a page are in the requested order. That requires a listing that
+  /// is itself in that order, which a very large folder's may not be. Sorting by size or time also
+  /// requires that this is the first page, that it has all the folders, and that each of them has
+  /// been fully counted.
   public boolean foldersAreSorted(Listing listing, List<FolderSize> sizes) {
     boolean allSizesKnown =
         cursor.first()

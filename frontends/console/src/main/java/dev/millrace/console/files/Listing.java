@@ -30,7 +30,9 @@ public record Listing(
     return new Listing(folders, List.of(), true, Optional.empty());
   }
 
-  /// Returns a page of a folder's direct children. Subfolders come first, sorted by name.
+  /// Returns a page of a folder's direct children. Subfolders come first, sorted by name. A folder
+  /// that is too large to sort is paged in key order instead. Only its later pages have a key in
+  /// `from.after()`, so they don't try to sort it again.
   static Listing of(Files files, Folder folder, Order order, ListingCursor from) {
     Optional<Listing> all =
         from.after().isEmpty() ? readAllSorted(files, folder, order) : Optional.empty();
@@ -118,7 +120,8 @@ public record Listing(
         .anyMatch(entry -> path.endsWith("/") || entry.key().value().equals(path));
   }
 
-  /// Returns the path if it is unused, or else the path with the first number that makes it unused.
+  /// Returns the first unused path in the series `notes.txt`, `notes (2).txt`, `notes (3).txt` and
+  /// so on. Fails if the first `PAGE_ENTRIES` of them are all taken.
   public static String freePath(Files files, BucketName bucket, String path) {
     return IntStream.rangeClosed(1, PAGE_ENTRIES)
         .mapToObj(number -> KeyPaths.numbered(path, number))

@@ -236,6 +236,8 @@ public final class MoveForm {
   }
 
   private Request apiRequest(List<Renamed> part) {
+    // The last three arguments say whether permissions stay with the old path, whether version
+    // histories may be merged (only after a confirmation), and the preview's cutoff.
     return new Request(
         part,
         form.checked("join"),

@@ -31,7 +31,8 @@ import java.util.stream.Stream;
 /// data is transferred.
 ///
 /// Before the first part, `ChangePreview` may ask the user to confirm the files that the copy will
-/// create (the arrivals).
+/// create (the arrivals). The moment of that preview is its *cutoff*. Once the user has confirmed,
+/// source files that changed after the cutoff are skipped and reported.
 public final class MoveOrCopyFlow {
   /// Each selected item costs several commits, so it counts as this many files towards the limit of
   /// one request.
@@ -153,6 +154,8 @@ public final class MoveOrCopyFlow {
                 destination(it, path, to), Optional.of(ObjectRef.current(source, it.key()))));
   }
 
+  /// Returns the key of an entry's copy. It replaces the selected item's `path` at the start of the
+  /// key with the item's destination, `to`.
   private static ObjectKey destination(Listed entry, String path, String to) {
     return new ObjectKey(to + entry.key().value().substring(path.length()));
   }
@@ -166,6 +169,8 @@ public final class MoveOrCopyFlow {
     newPath = Optional.of(to);
     if (!item.from().folder()) {
       Optional<Listed> file = Listing.newest(files, source, path, false);
+      // A missing file is an error, unless the user has confirmed a preview. Then it is reported as
+      // skipped, like any other file that has changed since the preview.
       if (file.isEmpty() && !preview.isConfirmed()) {
         throw NotFoundErrors.object(source, path);
       }

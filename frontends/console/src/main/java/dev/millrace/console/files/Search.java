@@ -30,6 +30,7 @@ import java.util.function.Consumer;
 /// @param in the path of the folder to search, or empty to search everywhere
 /// @param near the path of the folder in which the user typed the search. It doesn't restrict the
 ///   search, but the page offers it as a choice for `in`
+/// @param kind the type of file to find, such as `image`; see [FileKind]
 /// @param from the first day, such as `2026-03-01`; `to` is the last day
 /// @param sort the order, as [Order#parse] reads it. If it is empty, matches are shown as they are
 ///   found

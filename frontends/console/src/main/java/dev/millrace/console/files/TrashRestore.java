@@ -27,6 +27,9 @@ import java.util.stream.Stream;
 ///
 /// An `Arrival` is a file that the restore will bring back. It has a `source` only if the file must
 /// be restored as a numbered copy, because a newer file has taken its name.
+///
+/// The same request also serves Undo for one particular deletion. The form fields `from` and `to`
+/// then give that deletion's time span, and only the markers created within it are removed.
 final class TrashRestore {
   private final ConsoleRequest request;
   private final Form form;
@@ -60,6 +63,7 @@ final class TrashRestore {
     if (form.number("done").isEmpty() && respondIfUnconfirmed(shouldRestore)) {
       return;
     }
+    // `true` includes the keys that are currently deleted.
     Batch batch = candidates(Batch.read(files, selection, form, true), preview::skip);
     List<Arrival> restored =
         batch.apply(entry -> arrival(entry, shouldRestore).filter(it -> restore(entry, it)));

@@ -48,7 +48,8 @@ public record TrashRows(Map<String, String> byPath) {
     return files.list(Listing.request(folder, "", true, "").limitedTo(Listing.PAGE_ENTRIES));
   }
 
-  /// Returns the delete marker of the most recently deleted file under each key.
+  /// Returns, for each key, the delete marker of the file that was most recently deleted there. A
+  /// key can have several deleted files, because a new file may reuse a deleted file's name.
   static Stream<Listed> markers(ListPage page) {
     return KeyHistory.of(page.entries().stream()).flatMap(it -> it.trash().stream().limit(1));
   }

@@ -93,6 +93,7 @@ public final class ConsoleRequest {
     if (exchange.path().equals("/events") || exchange.header("Millrace-Background").isPresent()) {
       return access.authenticateInBackground(token, address, exchange.confidential());
     }
+    // A request is confidential if it uses TLS, or comes from this machine without a proxy.
     return exchange.confidential()
         ? access.authenticateConfidential(token, address)
         : access.authenticate(token, address);

@@ -47,7 +47,9 @@ public final class Form {
     return MillraceException.invalid(sentences).with(FIELD, field);
   }
 
-  /// Runs a step that parses a field, so that any user error is shown at that field.
+  /// Runs a step that parses a field, so that a user error is shown at that field. The message is
+  /// reworded as in [#withSentenceErrors], but loses its subject (`what`) unless that quotes the
+  /// user's input. Errors about missing files, or that already have a field, are left unchanged.
   public static <T> T parseField(String field, Supplier<T> parser) {
     try {
       return parser.get();

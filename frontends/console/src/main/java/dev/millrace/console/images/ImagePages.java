@@ -51,6 +51,8 @@ public final class ImagePages {
   }
 
   private final DecoderProcess decoder;
+
+  /// Holds up to 768 thumbnails of at most 32 KiB each.
   private final ThumbnailCache thumbnails = new ThumbnailCache(768, 32 << 10);
 
   /// Holds a preview between the request for its caption and the request for its JPEG.
@@ -143,6 +145,10 @@ public final class ImagePages {
     return file.id() + " " + file.etag() + " " + file.createdMillis() + " " + page;
   }
 
+  /// Converts one page of an image to JPEG.
+  ///
+  /// @param page counted from 1, whereas the decoder counts from 0
+  /// @param laterPages the maximum number of pages to count after this one
   private Picture convert(Files files, ObjectInfo file, int sidePixels, int page, int laterPages) {
     // Unlike a full read, a range read doesn't count as a download that extends the file's
     // retention.

@@ -10,8 +10,10 @@ import java.util.TreeMap;
 import javax.imageio.stream.ImageInputStream;
 import javax.imageio.stream.ImageInputStreamImpl;
 
-/// The decoder's view of a stored file. It requests blocks from the gateway as they are needed, so
-/// that any page of a large stack can be shown without reading the others. Not thread-safe.
+/// Gives the image decoder random access to a stored file. The decoder ([DecoderMain]) is a
+/// sandboxed process, which requests blocks of the file from the gateway by writing to `out`, and
+/// receives them on `in`. Blocks are fetched only as needed, so that any page of a large multi-page
+/// TIFF can be shown without reading the others. Not thread-safe.
 final class PipedFile {
   private static final int BLOCK_BYTES = 32 << 10;
   private static final int MAX_READ_AHEAD_BLOCKS = 256;

@@ -34,7 +34,10 @@ import java.util.stream.Stream;
 /// @param older the URL of the next page of older jobs, if there are any
 public record JobSearch(
     String state, String text, boolean mine, boolean live, JobList list, Optional<String> older) {
+  /// The number of jobs that are searched for one page of results.
   private static final int SEARCHED_JOBS = 1000;
+
+  /// The number of each job's inputs whose names are searched.
   private static final int SEARCHED_INPUTS = 20;
 
   static JobSearch read(ConsoleRequest request, LiveData data) {
@@ -89,7 +92,9 @@ public record JobSearch(
   /// Whether a job matches the state filter. This uses the state that the list displays: an
   /// analysis that couldn't read its file counts as failed, although its job succeeded.
   private static boolean hasState(ConsoleRequest request, JobProgress job, String state) {
-    // The store has already applied the filter `active`, so only `cancelled` needs a test here.
+    // First handle the filters that don't depend on an analysis's outcome. With `cancelled`, the
+    // job must be cancelled. With no filter, every job matches, and the same goes for `active`,
+    // because the store has then listed only active jobs.
     if (!state.equals("done") && !state.equals("failed")) {
       return !state.equals("cancelled") || job.job().state() == JobState.CANCELLED;
     }

@@ -80,6 +80,8 @@ public enum LimitFields {
     return "--" + field + "=" + (this == TIME ? time : text(limits).replace(" ", ""));
   }
 
+  /// Reads the limits from a submitted form. A field that the user didn't change keeps its value
+  /// from `original`, and one that the user cleared gets its value from `defaults`.
   static TaskLimits read(Form form, FieldValues fields, TaskLimits original, TaskLimits defaults) {
     TaskLimits limits = original;
     for (LimitFields limit : values()) {
@@ -89,6 +91,7 @@ public enum LimitFields {
     return limits;
   }
 
+  /// Returns a copy of `limits` in which this one limit is replaced by the typed value.
   private TaskLimits parse(String typed, TaskLimits limits, TaskLimits defaults) {
     try {
       long amount = typed.isBlank() ? value.applyAsLong(defaults) : amount(typed.strip());

@@ -42,6 +42,9 @@ public final class ProgramForm {
     this.request = request;
     this.forRule = forRule;
     this.originalChoice = base.map(JobSettings::choice);
+    // `original` holds the settings that the form shows and edits. They are those of `base` if the
+    // user kept its program. Otherwise they are the chosen program's defaults, with any general
+    // options of `base`, and for a rule they are reduced to the options that rules support.
     boolean sameProgram = originalChoice.equals(Optional.of(choice));
     JobSettings freshSettings =
         base.map(it -> it.switchedTo(choice)).orElseGet(() -> JobSettings.defaults(choice));

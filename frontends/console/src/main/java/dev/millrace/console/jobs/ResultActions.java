@@ -63,6 +63,8 @@ public final class ResultActions {
         Listing.freePath(files, folder.bucket(), folder.child(request.form().required("name")));
     var arrival = new Arrival(new ObjectKey(key), Optional.of(result));
     var fields = Map.of("target", Url.encode(folder.path()), "name", request.form().text("name"));
+    // If saving would destroy, lock or expose something, show a confirmation dialog instead. The
+    // dialog repeats this request with `fields`.
     if (new ChangePreview(request)
         .respondIfUnconfirmed("Save", folder.bucket(), Stream.of(arrival), fields)) {
       return;

@@ -100,6 +100,8 @@ public record RunCommandLine(String text, String caveat) {
       return words;
     }
     if (cut.unit() == Cut.Unit.RECORDS) {
+      // A record is defined by exactly one of a line count, a start prefix and an end prefix. An
+      // unused prefix is empty, so joining the two prefixes gives the one that is set.
       String record =
           cut.recordLines() > 0 ? "" + cut.recordLines() : cut.recordStart() + cut.recordEnd();
       words.add("--" + CommandFields.splitChoice(cut) + "=" + record);

@@ -63,6 +63,8 @@ public final class EventStream {
     send(out, "ping", "{}");
     long sentNanos = request.clock().nanoTime();
     try {
+      // Poll until the server stops, or until `permit.replaced()` is released. That happens when
+      // the account opens too many streams, and a new one replaces this one.
       do {
         request.authenticate();
         String digests = data.digests(request).orElse(sentDigests);

@@ -81,6 +81,7 @@ public record FileExpiry(Link link, long millis, long keepMillis, boolean byLife
   static void extendRetention(ConsoleRequest request) {
     Link link =
         request.call(LinkOperations.GET_LINK, new LinkOperations.LinkId(request.path("id")));
+    // If there is no longer a warning, 0 changes no expiry, because a request never shortens one.
     long untilMillis = of(request, link).map(FileExpiry::keepMillis).orElse(0L);
     // For a link to a single file, extend that file's retention. For a link to several items,
     // extend only the files that would expire before the link.

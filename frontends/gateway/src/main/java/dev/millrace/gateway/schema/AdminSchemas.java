@@ -9,6 +9,8 @@ import java.util.Optional;
 /// records are never instantiated: `JsonSchemas` derives a schema from each, in which every
 /// component is a JSON field.
 public final class AdminSchemas {
+  /// @param code the error code's number
+  /// @param name the error code's name, such as `NO_SUCH_KEY`
   public record Failure(
       int code, String name, String message, Optional<Map<String, String>> details) {}
 
@@ -30,6 +32,7 @@ public final class AdminSchemas {
 
   public record NewDisk(String path) {}
 
+  /// @param headRoomBytes the reserved space, which ordinary writes may not use
   public record Disk(
       String id,
       String path,
@@ -38,8 +41,15 @@ public final class AdminSchemas {
       long headRoomBytes,
       boolean writable) {}
 
+  /// @param rewrapped the number of data keys that were encrypted again with the new master key
   public record KeyRotation(int masterKeyNumber, long rewrapped) {}
 
+  /// The result of a scrub, an integrity check that reads all stored chunks.
+  ///
+  /// @param damaged one line per damaged chunk. A very long list is truncated
+  /// @param repaired how many of the chunks listed in `damaged` were repaired
+  /// @param damagedCount the total number of damaged chunks, whether listed or not
+  /// @param repairedCount the total number of repaired chunks, whether listed or not
   public record Scrub(
       long chunks,
       long bytes,
@@ -50,6 +60,7 @@ public final class AdminSchemas {
 
   public record Scrubs(List<NodeScrub> nodes) {}
 
+  /// The fields of [Scrub] for one node.
   record NodeScrub(
       long chunks,
       long bytes,
@@ -60,12 +71,18 @@ public final class AdminSchemas {
       String node,
       Optional<String> failure) {}
 
+  /// The result of testing the sandbox in which the node runs programs.
   public record Checkup(List<Finding> sandbox, SandboxLevel level) {}
 
   public record AcceptedLevel(SandboxLevel level) {}
 
+  /// One check of the sandbox.
+  ///
+  /// @param holds whether the check passed
+  /// @param needed whether programs are refused if the check fails
   record Finding(String name, boolean holds, boolean needed, String detail, String remedy) {}
 
+  /// The response to a liveness or readiness probe.
   public record Probe(String status) {}
 
   public record Sessions(long sessions) {}

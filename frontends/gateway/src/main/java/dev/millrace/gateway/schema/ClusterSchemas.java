@@ -12,7 +12,8 @@ import java.util.Optional;
 
 /// Describes the JSON of a cluster's status, join tokens and client keys for the OpenAPI document.
 /// These records are never instantiated: `JsonSchemas` derives a schema from each, in which every
-/// component is a JSON field.
+/// component is a JSON field. The fields are explained in the model classes that the JSON is
+/// written from, such as `Member` and `NodeStatus` for a node.
 public final class ClusterSchemas {
   public record Status(
       List<Node> nodes, List<Master> masters, Redundancy redundancy, List<Problem> problems) {}

@@ -1,4 +1,5 @@
 package dev.millrace.gateway.schema;
 
-/// Describes a value that has the schema of `A` or that of `B`.
+/// Declares, in the HTTP API's schemas, a value that is either an `A` or a `B`. Only the type
+/// arguments matter: [JsonSchemas] turns them into a JSON Schema `anyOf`.
 public record Either<A, B>(A first, B second) {}

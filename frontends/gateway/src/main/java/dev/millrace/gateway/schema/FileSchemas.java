@@ -55,6 +55,9 @@ public final class FileSchemas {
       Optional<Shortfall> shortfall,
       Optional<Attributes> file) {}
 
+  /// Says that a version was written with fewer copies than its storage policy requires.
+  ///
+  /// @param shards true if `copies` and `target` count erasure-coded shards
   record Shortfall(int copies, int target, String reason, Optional<Boolean> shards) {}
 
   public record DeleteMarker(
@@ -71,8 +74,12 @@ public final class FileSchemas {
 
   public record Copy(Reference source, String bucket, String key, Optional<Attributes> file) {}
 
-  /// One line of the response to a transfer of a file that was passed by path. Exactly one field is
-  /// set.
+  /// One line of the progress that a node reports while it directly reads or writes a client's
+  /// local file. Exactly one field is set.
+  ///
+  /// @param moved the number of bytes transferred so far
+  /// @param read the total number of bytes, once the node has read the whole file of an upload
+  /// @param unwritable why the node couldn't write to the file of a download
   public record TransferLine(
       Optional<Long> moved,
       Optional<Long> read,
@@ -85,19 +92,35 @@ public final class FileSchemas {
 
   record Extent(String chunk, int bytes) {}
 
+  /// The storage nodes that hold a volume (a group of chunks), with a pass for each.
+  ///
+  /// @param epoch the version number of the volume's metadata
   record Holders(long volume, long epoch, List<Pass> members) {}
 
+  /// A short-lived authorization to use one storage node.
+  ///
+  /// @param silent whether the cluster's leader is currently not hearing from the node
+  /// @param proof the key that authenticates requests made with the token
   record Pass(String node, String address, boolean silent, String token, String proof) {}
 
   public record WritePlan(String plan, String dataKey, List<String> nodes) {}
 
+  /// Asks where to store one chunk of an upload.
+  ///
+  /// @param extent the chunk's index, starting at 0
+  /// @param avoid the ids of the nodes to avoid
   public record PlaceChunk(int extent, long offset, int bytes, boolean last, List<String> avoid) {}
 
+  /// The nodes on which to store a chunk.
+  ///
+  /// @param recovery an encrypted header to store with the chunk, from which lost metadata can be
+  ///   rebuilt
   public record PlacedChunk(
       long volume, long epoch, List<Pass> members, String chunk, String recovery) {}
 
   public record FailedChunk(String chunk, List<FailedMember> members) {}
 
+  /// A node that failed to store a chunk, with the number of the `ErrorCode`.
   record FailedMember(String node, int code) {}
 
   public record Commit(String md5) {}

@@ -21,6 +21,8 @@ import java.util.Optional;
 /// component is a JSON field. A piece is the part of a job's input that one task processes, and a
 /// step is a workflow container that runs as a job.
 public final class JobSchemas {
+  /// A request to start a job. A client adds a `needsRelease…` field if the request uses a feature
+  /// of that release. An older node rejects the unknown field, instead of misreading the request.
   public record NewJob(
       Either<Instruction, Either<Command, NewStep>> program,
       Optional<List<Reference>> inputs,

@@ -76,6 +76,7 @@ final class Checksums {
   static Checksum placeholder(ChecksumAlgorithm algorithm, Optional<String> requestedType) {
     boolean onlyFull = algorithm == ChecksumAlgorithm.CRC64NVME;
     String type = requestedType.orElse(onlyFull ? FULL : COMPOSITE);
+    // Reject `FULL_OBJECT` for anything but a CRC, `COMPOSITE` for `CRC64NVME`, and any other type.
     if (type.equals(FULL)
         ? !POLYNOMIALS.containsKey(algorithm)
         : onlyFull || !type.equals(COMPOSITE)) {

@@ -47,6 +47,7 @@ public final class ObjectWrites {
         call.header(Checksums.ALGORITHM).map(ChecksumAlgorithm::named).or(() -> sourceAlgorithm);
     ObjectCondition condition = Conditions.ofWrite(call);
     ObjectStore objects = call.files().objects();
+    // `source.key()` is the source's customer-provided key (SSE-C), not its object key.
     ObjectInfo stored =
         source.key().isEmpty()
                 && object.customerKey().isEmpty()
@@ -114,6 +115,8 @@ public final class ObjectWrites {
 
   /// Checks the permissions for copying tags, which means both reading and setting them.
   private static void permitTags(S3Call call, Map<String, String> tags) {
+    // A policy can restrict the tags of a new object, so check the request again as if it had sent
+    // the source's tags itself.
     Tags.useAsRequestTags(call, tags);
     call.recheckPermissions();
     if (!tags.isEmpty()) {

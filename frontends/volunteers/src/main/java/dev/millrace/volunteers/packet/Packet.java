@@ -36,8 +36,8 @@ public sealed interface Packet {
   ///
   /// @param slots how many tasks the volunteer can compute at once
   /// @param places how many tasks it can hold, including waiting ones
-  /// @param programs a version number for each instruction that the volunteer has. The number
-  ///   changes when the instruction's results change
+  /// @param programs a version number for each built-in program that the volunteer has, by name.
+  ///   The number changes when the program's results change
   /// @param controlGroup whether a cgroup enforces the volunteer's CPU limit
   /// @param pause the reason why the volunteer is paused, or empty if it accepts tasks
   record Hello(

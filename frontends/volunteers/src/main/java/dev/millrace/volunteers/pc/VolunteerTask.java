@@ -63,7 +63,8 @@ final class VolunteerTask implements TaskContext {
     return order.program();
   }
 
-  /// Accepts the gateway's response to a request.
+  /// Accepts the gateway's response to a request. At most `Packet.CREDIT` requests are ever
+  /// unanswered, so a full queue means that the gateway broke the protocol, and cancels the task.
   void deliver(Packet.OfTask response) {
     if (!responses.offer(response)) {
       cancel();

@@ -35,6 +35,7 @@ final class PackedBlock {
   static int endOfRun(double[] seconds, int from, int count) {
     int end = Math.min(from + 2, count);
     double step = seconds[end - 1] - seconds[from];
+    // Allow for floating-point rounding in the times, which grows with their magnitude.
     double tolerance =
         4 * Math.ulp(Math.max(Math.abs(seconds[from]), Math.abs(seconds[count - 1])));
     while (end < count && Math.abs(seconds[end] - seconds[end - 1] - step) <= tolerance) {
@@ -64,6 +65,7 @@ final class PackedBlock {
         decimals < SCALES.length
             && Math.max(Math.abs(min), Math.abs(max)) * SCALES[decimals] < MAX_SCALED;
         decimals++) {
+      // A sample's code is its scaled value minus `base`, and `width` is the bytes per code.
       int base = (int) Math.floor(min * SCALES[decimals]) - 1;
       double range = max * SCALES[decimals] - base;
       int width = range < 0xff ? 1 : range < 0xffff ? 2 : 3;

@@ -89,7 +89,8 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
     long median = steps[steps.length / 2];
     long differing = stamps.stream().filter(SampleClock::hasDifferingRows).count();
     // If the timestamps are rounded, every row counts as a sample. Otherwise, rows that share a
-    // timestamp are duplicates, and count as one.
+    // timestamp are duplicates, and count as one. Packets of equal rows (see `PACKET_ROWS`) are
+    // treated like rounded timestamps.
     boolean rounded =
         differing * ROUNDED_IF_ONE_IN > stamps.size()
             || (series.size() >= PACKET_ROWS * stamps.size() && median < LONGEST_DELAY_MICROS);
@@ -107,6 +108,8 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
     List<Step> regularSteps = all.stream().filter(step -> step.micros() < 1.9 * median).toList();
     List<Step> stepsIncludingDelays =
         all.stream().filter(step -> step.micros() < LONGEST_DELAY_MICROS).toList();
+    // Rows come in bursts if there are several long steps, and counting them more than halves the
+    // rate.
     boolean bursts =
         stepsIncludingDelays.size() - regularSteps.size() >= MIN_DELAYS
             && rate(stepsIncludingDelays) * 2 < rate(regularSteps);
@@ -150,6 +153,8 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
   private static double rateSnappedToInteger(List<Step> steps, boolean rounded) {
     double rate = rate(steps);
     var lengths = steps.stream().mapToLong(Step::micros).summaryStatistics();
+    // The total length is uncertain by the spread of the steps' lengths, plus one and a half
+    // sampling intervals if the timestamps are rounded.
     double uncertaintyMicros =
         Math.max(1, (double) lengths.getMax() - (double) lengths.getMin())
             + (rounded ? 1.5e6 / rate : 0);

@@ -182,13 +182,15 @@ public final class TimeFormatDetector {
     // Most times are plain numbers, so what remains is to find their unit and their origin.
     Optional<TimeFormat> unit = unitInCells.or(() -> Units.ofTime(hints.unit()));
     double median = values.stream().sorted().toList().get(values.size() / 2);
+    // If the header gives the length of a tick, the times can be converted to seconds. Those are
+    // Unix time if they would fall in the years 2001 to 2286 (1e9 to 1e10 seconds).
     if (unit.isEmpty() && hints.tickSeconds().isPresent()) {
       double seconds = median * hints.tickSeconds().get();
       return (seconds >= 1e9 && seconds < 1e10 ? TimeFormat.EPOCH_SECONDS : TimeFormat.SECONDS)
           .word();
     }
-    // Numbers are treated as Unix time if they would fall in the years 2001 to 2286. For
-    // milliseconds, the range begins in 1973.
+    // Other numbers are Unix time if some unit puts them in the years 2001 to 2286 (1e15 to 1e16
+    // microseconds). For milliseconds, the range begins in 1973 (1e14 microseconds).
     Optional<TimeFormat> epoch =
         Stream.of(TimeFormat.values())
             .filter(format -> format.kind() == TimeFormat.Kind.EPOCH)
@@ -280,8 +282,9 @@ public final class TimeFormatDetector {
               new FormatQuestion.Choice("seconds", "it counts seconds")));
     }
     // Find the first unit that gives a rate within 20% of the stated one. Without a stated rate, it
-    // must give a waveform's rate, and either the column names or very small steps must suggest a
-    // waveform. Several rows may share one time, hence `rowsPerStep`.
+    // must give a waveform's rate (48 Hz to 20 kHz), and something must suggest a waveform: either
+    // the column names, or a step below 0.021, which as seconds is about 48 Hz. Several rows may
+    // share one time, hence `rowsPerStep`.
     double rowsPerStep = (double) values.size() / (steps.length + 1);
     Optional<TimeFormat> byRate =
         UNITS.stream()
@@ -295,6 +298,7 @@ public final class TimeFormatDetector {
     // A large step is plausible as seconds only if it is a whole number of minutes, such as 300,
     // and not a multiple of 1,000, which suggests milliseconds.
     boolean implausibleAsSeconds = step > 200 && (step % 60 != 0 || step % 1000 == 0);
+    // The question offers only the units that put rows at least 50 microseconds apart (20 kHz).
     if (byRate.isEmpty() && (!hints.plainName() || implausibleAsSeconds)) {
       throw formatQuestion(
           numbers.describeFirst() + ", and the time has no unit",

@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 ///
 /// The result is a *stamp*: a `long` that holds microseconds shifted left by one bit. The low bit
-/// is set if the text has a UTC offset. A primitive is used instead of a record because there is
-/// one stamp per row.
+/// is set if the time is known to be in UTC: it is a Unix timestamp, or its text has a UTC offset,
+/// which has then been subtracted. A primitive is used instead of a record because there is one
+/// stamp per row.
 public final class TimeParser {
   /// Matches a time whose fraction of a second follows a third colon, such as `0:00:01:50`. Group 1
   /// is the time, and group 2 is the fraction.
@@ -38,9 +39,13 @@ public final class TimeParser {
   private static final long SPREADSHEET_EPOCH =
       LocalDate.of(1899, 12, 30).toEpochDay() * DateText.DAY_MICROS;
 
+  /// The settings that say how the table's times are written.
   private final RowClock clock;
+
   private final TimeFormat format;
   private final double unitMicros;
+
+  /// Present if the format is a custom date pattern, rather than the name of a [TimeFormat].
   private final Optional<DateTimeFormatter> pattern;
 
   public TimeParser(RowClock clock) {
@@ -120,6 +125,8 @@ public final class TimeParser {
     return unlessNegative(micros < 0 ? DateText.timeOfDay(text) : micros);
   }
 
+  /// Converts a number to microseconds. It is in the format's unit, unless the text has a unit of
+  /// its own. Returns `DateText.NONE` if the text is invalid or out of range.
   private long parseNumericTime(String text) {
     double micros = Numbers.parse(text, clock.mark()) * unitMicros;
     if (Double.isNaN(micros)) {

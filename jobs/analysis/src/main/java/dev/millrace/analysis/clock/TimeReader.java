@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// passed in file order. If the order is ambiguous, it asks the user by throwing
 /// [AmbiguousFileException]. Not thread-safe.
 ///
+/// A stamp holds the cell's microseconds shifted left by one bit. For a date, the low bit is set if
+/// the text had a UTC offset.
+///
 /// Elapsed times count from 0, and dates from 1970. A date without a zone is treated as UTC, and is
 /// later written without a zone again.
 public final class TimeReader {
@@ -109,8 +112,9 @@ public final class TimeReader {
     if (stamp == NONE) {
       return NONE;
     }
-    // `stamp >> 1` is the cell's value in microseconds. For `INTERVALS`, it is added to the
-    // series' previous time, and must be positive and at most an hour.
+    // With `ROWS`, the table has no times, and each row is the next sample. With `INTERVALS`, the
+    // cell's value (`stamp >> 1`) is the time since the series' previous row, and must be positive
+    // and at most an hour. With `TIMES`, each row has its own time.
     long time =
         switch (clock.basis()) {
           case ROWS -> Math.round(state(series).rows++ * 1e6 / clock.perSecond());
@@ -206,9 +210,8 @@ public final class TimeReader {
     return next;
   }
 
-  /// Converts the stamp of a date to microseconds since 1970. A stamp holds the microseconds
-  /// shifted left by one bit, and its low bit is set if the text had a UTC offset. Returns `NONE`
-  /// if the date is invalid.
+  /// Converts the stamp of a date to microseconds since 1970. Returns `NONE` if the date is
+  /// invalid.
   private long resolveDate(long stamp, SeriesState state, long line) {
     boolean inUtc = (stamp & 1) == 1 || clock.utc();
     boolean absolute = inUtc || zone.isPresent();
@@ -281,6 +284,8 @@ public final class TimeReader {
   private long withoutZone(long time, SeriesState state, long line) {
 
     long back = state.last == NONE ? 0 : state.last - time;
+    // Look for a step back of 30 to 60 minutes after a step forward, to a local time that occurs
+    // twice in one of the common zones.
     if (back >= HOUR / 2 && back < HOUR && state.step > 0) {
       LocalDateTime local = local(time);
       for (String name : ZONES_WITH_SUMMER_TIME) {

@@ -24,7 +24,10 @@ public final class TimeWriter {
   // Formatting is slow, and within a minute only the seconds change, so the text of the current
   // minute is cached.
   private long minuteMicros = Long.MAX_VALUE;
+
+  /// The index in `text` and `ascii` at which the two digits of the seconds begin.
   private int secondsAt;
+
   private String offset = "";
 
   /// The cached bytes of some whole second in the current minute, or an empty array.
@@ -52,6 +55,8 @@ public final class TimeWriter {
     if (!calendar) {
       return CsvWriter.plain(micros / 1e6);
     }
+    // If the time is outside the cached minute, which starts at `minuteMicros`, format the text up
+    // to the seconds again, for example `2026-03-01T08:30:`.
     if (micros < minuteMicros || micros - MINUTE >= minuteMicros) {
       var time =
           OffsetDateTime.ofInstant(
@@ -80,6 +85,7 @@ public final class TimeWriter {
   /// Writes a time as ASCII, and returns the index after it.
   public int write(long micros, byte[] target, int at) {
     boolean isWholeSecond = calendar && micros % SECOND == 0;
+    // For another whole second in the cached minute, copy the cached bytes and patch the seconds.
     if (isWholeSecond
         && ascii.length > 0
         && micros >= minuteMicros

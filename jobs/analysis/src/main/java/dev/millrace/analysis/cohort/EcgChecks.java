@@ -67,6 +67,7 @@ final class EcgChecks {
     double low = limits.flatMap(Report.Burden::low).orElse(LOW_RATE);
     double high = limits.flatMap(Report.Burden::high).orElse(HIGH_RATE);
     ecg.rate().ifPresent(this::judgeRate);
+    // The first two arguments of `addFinding` are whether the finding is severe, and its weight.
     ecg.meanRate()
         .filter(rate -> rate < low || rate > high)
         .ifPresent(rate ->
@@ -111,8 +112,10 @@ final class EcgChecks {
                 0, "the ECG has no usable beats " + assessor.formatter.describePeriod(gap)));
   }
 
-  /// Returns the weight of a pause. The longer the heart does not pump, the higher the finding is
-  /// ranked.
+  /// Returns the weight of a pause, which ranks it among the findings of the same severity. The
+  /// longer the heart does not pump, the higher the weight. A short pause weighs just over 0.6. A
+  /// severe one weighs more than 1, which is the most that other kinds of finding weigh, and
+  /// approaches the maximum as it gets longer.
   private static double weightOfPause(double seconds) {
     return seconds < SEVERE_PAUSE_SECONDS
         ? 0.6 + seconds / 100
@@ -137,6 +140,8 @@ final class EcgChecks {
                     ? ", which may be a loose lead"
                     : ", which may be noise")
             .orElse("");
+    // Whether the pause lasts until the end of the recording. Only an ECG waveform can show that,
+    // and a list of RR intervals (with a sampling rate of 0) can't.
     boolean untilEnd =
         ecg.quality()
             .filter(all ->
@@ -156,6 +161,9 @@ final class EcgChecks {
 
   /// Judges the heart rate from its extremes alone. This is the fallback for reports from release
   /// 0.4.0, which lack the per-second heart rate (`EcgSummary.rate` is empty).
+  ///
+  /// A whole minute below 41 or above 130 is a finding, which is severe if it is below 30 or above
+  /// 180. If there is no such minute, ten seconds below 30 or above 180 are a moderate finding.
   private void judgeRates(Events events) {
     Optional<Point> low = events.lowestMinute().filter(rate -> rate.value() < RED_LOW_RATE);
     low.or(() -> events.lowestRate().filter(rate -> rate.value() < LOWEST_RATE))
@@ -280,6 +288,8 @@ final class EcgChecks {
                 overlapsOscillation(ecg, one)
                     ? "Fast, even waves without separate beats"
                     : "Noise or fibrillation without ordinary beats"));
+    // The first argument of `addDataProblem` is the affected fraction of the data, from 0 to 1. It
+    // only determines the order of the problems.
     if (ecg.beats() == 0) {
       assessor.addDataProblem(1, "no beats were found in the ECG");
       return;

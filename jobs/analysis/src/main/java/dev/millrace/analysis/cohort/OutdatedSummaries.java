@@ -30,6 +30,8 @@ public final class OutdatedSummaries {
     return REASON + ". The earlier one: " + text;
   }
 
+  /// Adds the notice to one person's summary, and raises its priority for review to at least that
+  /// of a failed analysis.
   private static PersonSummary mark(PersonSummary person) {
     return new PersonSummary(
         person.name(),

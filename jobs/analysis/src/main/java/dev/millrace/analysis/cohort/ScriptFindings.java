@@ -32,6 +32,9 @@ public final class ScriptFindings {
 
   private ScriptFindings() {}
 
+  /// Reports a run's obstacles and findings to `assessor`. Each obstacle is reported as affecting
+  /// all of the data (a share of 1). Each finding gets the weight 0, the lowest among the findings
+  /// of the same severity.
   static void assess(ReviewAssessor assessor, ScriptReport.Run run, boolean scriptChanged) {
     if (scriptChanged) {
       assessor.addDataProblem(1, STALE);

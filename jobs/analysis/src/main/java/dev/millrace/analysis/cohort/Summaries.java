@@ -102,7 +102,8 @@ public final class Summaries {
     return report.checks().orElse(0) < Report.CHECKS_VERSION;
   }
 
-  /// The fraction of a person's recording time in which a vital sign has no gap.
+  /// The fraction of a person's recording time in which a vital sign has no gap. Without a duration
+  /// or without any values, it is the fraction of the values that are neither missing nor dropped.
   static double coverage(Report.Person person, Report.Sign sign) {
     return person
         .seconds()
@@ -181,6 +182,8 @@ public final class Summaries {
     Optional<EcgSummary.Quality> quality = ecg.quality();
     EcgSummary.Variability variability = ecg.variability();
     Optional<EcgSummary.Events> events = ecg.events();
+    // The result for atrial fibrillation (AF) is inconclusive if too much of the rhythm couldn't be
+    // classified. The burden is then omitted, and so is an episode count of 0.
     Optional<EcgSummary.AtrialFibrillation> fibrillation = ecg.atrialFibrillation();
     return new Figures()
         .put("beats", ecg.beats())

@@ -17,6 +17,11 @@ import java.util.Optional;
 /// (National Early Warning Score). An obstacle is a data problem, such as a gap, that prevents the
 /// conclusion that all is normal.
 ///
+/// The numbers that are passed to the assessor only determine the order of the results. For
+/// `addFinding`, the number is a weight that ranks findings of the same severity. For
+/// `addDataProblem`, which adds an obstacle, it stands for the affected share of the data, from 0
+/// to 1. In both cases a higher number ranks higher.
+///
 /// A sign's `lapses` describe its gaps and its cells that hold text instead of a number. Its
 /// `burden` holds its limits, its desaturation rates and the total time that has values.
 ///
@@ -219,6 +224,7 @@ final class VitalSignChecks {
     }
   }
 
+  /// Reports an alarm word in an alarm or note, and a high flow of supplemental oxygen.
   private void judgeAlarmsAndOxygen() {
     person.alarm().ifPresent(word -> addAlarmWordFinding("An alarm or note", "", word));
     person

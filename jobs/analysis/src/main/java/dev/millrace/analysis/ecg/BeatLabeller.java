@@ -124,12 +124,15 @@ final class BeatLabeller {
         Qrs beat = beats.get(i);
         Beat.Kind kind = classifier.kind(i);
         BeatLabel label = label(i, kind);
+        // The interval is normal-to-normal (NN) if it is known, lies between two normal beats, and
+        // isn't long enough to hide a missed beat. An irregular rhythm has no such length limit.
         boolean normalInterval =
             label == BeatLabel.NORMAL
                 && previousLabel == BeatLabel.NORMAL
                 && intervals[i] > 0
                 && (kind == Beat.Kind.IRREGULAR
                     || !(intervals[i] >= LONGEST_NN * medianIntervals[i]));
+        // A beat is fast if it is early, or is in a regular fast run that isn't due to breathing.
         boolean fast =
             label.isEarly()
                 || (runLengths[i] > 0
@@ -157,6 +160,7 @@ final class BeatLabeller {
 
     /// Returns the usual interval around each beat, as a running median of the means of two
     /// successive intervals. An early beat and its compensatory pause leave that mean unchanged.
+    /// Intervals in a fast run of more than two beats are left out, by making their means NaN.
     private double[] computeMedianIntervals() {
       double[] means = new double[intervals.length];
       Arrays.setAll(
@@ -189,9 +193,11 @@ final class BeatLabeller {
     /// Whether a beat with an unusual shape is an early ventricular beat.
     private boolean isEarlyOfOtherShape(int i, Beat.Kind kind) {
       Qrs beat = beats.get(i);
-      // Two kinds of beat are ruled out. One that follows its P wave almost on time is a fusion
-      // beat, or is conducted aberrantly. And in an irregular rhythm, an unpaced beat needs a large
-      // deviation, which must be larger still if the beat is almost on time.
+      // A beat is "almost on time" if it is less than 10% early. Two kinds of beat are ruled out:
+      // - A beat outside a fast run that has the usual P wave and is almost on time. It is a fusion
+      //   beat, or is conducted aberrantly.
+      // - An unpaced beat in an irregular rhythm whose shape deviates too little: by less than 1.5
+      //   if it is almost on time, and otherwise by less than 1.2.
       if ((beat.atrialLikeness() > SAME_P_WAVE_CORRELATION
               && intervalAt(i) > (1 - MIN_SHORTENING) * medianIntervals[i]
               && runLengths[i] == 0)
@@ -232,11 +238,13 @@ final class BeatLabeller {
     private boolean isEarly(int i) {
       // An interval is clearly shorter than its neighbour if it is at most `share` (0.8 to 0.9) of
       // it. `sudden` compares it with the previous interval, and `pause` with the next.
+      // If the jitter is unknown (NaN), `share` is 0.8.
       double fall = TIMES_JITTER * classifier.jitter(i);
       double share = 1 - (fall < MAX_SHORTENING ? Math.max(MIN_SHORTENING, fall) : MAX_SHORTENING);
       boolean sudden = !(intervalAt(i) > share * intervalAt(i - 1));
       boolean pause = !(intervalAt(i) > share * intervalAt(i + 1));
-      // A very short interval needs no pause after it.
+      // A very short interval needs no pause after it. It must be sudden or follow an early beat,
+      // and must not be merely the remainder of an interval that an extra beat split in two.
       if (intervalAt(i) <= (1 - MAX_SHORTENING) * medianIntervals[i]) {
         boolean interpolated =
             previousLabel != BeatLabel.NORMAL
@@ -256,6 +264,8 @@ final class BeatLabeller {
               && intervalAt(i + 1) >= MIN_PAUSE_RATIO * intervalAt(i));
     }
 
+    /// Whether the nearby beats have a consistent P wave (`pWaveCorrelation` is the median of their
+    /// `atrialLikeness`), and this beat's P wave doesn't match it.
     private boolean hasDifferentPWave(int i) {
       return classifier.pWaveCorrelation(i) > SAME_P_WAVE_CORRELATION
           && beats.get(i).atrialLikeness() < OTHER_P_WAVE_CORRELATION;

@@ -33,7 +33,9 @@ public final class EcgProbe {
     for (double sample : samples) {
       finder.add(new double[] {sample});
     }
+    // `finish` returns the length of the signal in seconds.
     double minutes = finder.finish() / 60;
+    // A beat is clear if it isn't noisy, isn't as wide as a paced beat, and is a real peak.
     long clearBeats =
         beats.stream()
             .filter(beat -> !beat.noisy() && beat.pacing() != Qrs.Pacing.WIDE)

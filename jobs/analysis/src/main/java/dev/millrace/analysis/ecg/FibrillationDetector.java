@@ -36,6 +36,8 @@ final class FibrillationDetector {
     }
     double[] raw = IntStream.of(beats).mapToDouble(i -> intervals[i]).toArray();
     double[] filtered = Medians.movingMedian(raw, 1);
+    // For the window around each beat, `differing` is the fraction of its pairs of intervals that
+    // differ. `changeByFilter` is the squared relative change that the filter made to its sum.
     double[] differing = new double[raw.length];
     double[] changeByFilter = new double[raw.length];
     for (int n = 0; n < raw.length; n++) {
@@ -53,6 +55,7 @@ final class FibrillationDetector {
     }
     smooth(differing);
     smooth(changeByFilter);
+    // From here on, `raw[n]` is the local mean interval.
     smooth(raw);
     for (int n = 0; n < raw.length; n++) {
       found[beats[n]] =
@@ -61,7 +64,9 @@ final class FibrillationDetector {
     return found;
   }
 
-  /// Averages exponentially, forward and then backward.
+  /// Replaces the values with their exponential moving average, in a forward and then a backward
+  /// pass: for three values, `at` is 0, 1, 2, 2, 1, 0. The average starts as the mean of the first
+  /// `1 / SMOOTHING` values.
   private static void smooth(double[] values) {
     double mean = Arrays.stream(values).limit(Math.round(1 / SMOOTHING)).average().orElseThrow();
     for (int i = 0; i < 2 * values.length; i++) {

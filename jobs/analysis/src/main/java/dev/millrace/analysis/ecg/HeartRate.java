@@ -24,6 +24,8 @@ final class HeartRate {
   private final double[] rates = new double[2 * MEDIAN_RADIUS_SECONDS + 1];
 
   private double lastInterval = Double.NaN;
+
+  /// The next second of the recording that has no rate in `rates` yet.
   private long nextSecond = Long.MIN_VALUE;
 
   /// The number of seconds for which a rate has been computed since the last gap. A gap is a noisy
@@ -63,6 +65,8 @@ final class HeartRate {
               : Math.max(nextSecond, (long) Math.ceil(beat.seconds() - interval));
       for (; nextSecond < beat.seconds(); nextSecond++) {
         rates[(int) (secondsSinceGap++ % rates.length)] = rate;
+        // For example, the first full window covers seconds 0 to 10, and its median is emitted for
+        // seconds 0 to 5. The next window covers 1 to 11, and gives only second 6.
         if (secondsSinceGap >= rates.length) {
           emitMedian(
               nextSecond

@@ -43,7 +43,7 @@ final class HeartRateVariability {
     }
   }
 
-  /// Adds the NN interval that ends at `seconds`.
+  /// Adds an NN interval that lasts `millis`, and ends `seconds` into the recording.
   void add(double seconds, double millis) {
     intervals.add(millis);
     if (!Double.isNaN(previousMillis)) {
@@ -70,6 +70,8 @@ final class HeartRateVariability {
 
   EcgSummary.Variability finish() {
     spectrum.endWindow();
+    // In order: the number of intervals, SDNN, RMSSD, pNN50, the low-frequency and high-frequency
+    // power, their ratio (omitted if the divisor is almost zero), SD1 and SD2.
     return new EcgSummary.Variability(
         intervals.count,
         roundIfFinite(intervals.value()),

@@ -32,7 +32,11 @@ public final class IntervalAnalysis {
   private double nextStartSeconds;
 
   private boolean hasFirstBeat;
+
+  /// Whether the next interval can't begin at the last beat, because there is none yet, or because
+  /// something is missing in between.
   private boolean seriesInterrupted = true;
+
   private boolean timesAreWholeSeconds = true;
 
   /// @param clock formats seconds since the start as a time in the recording
@@ -50,13 +54,16 @@ public final class IntervalAnalysis {
   /// value breaks the series.
   public void add(double millis) throws IOException {
     double interval = DEVICE_STATUS_CODES.contains(millis) ? Double.NaN : millis / 1000;
+    // Reject NaN and values outside the valid range. A positive interval that is merely too short
+    // still advances the time, whereas a status code doesn't.
     if (!(interval >= SHORTEST_SECONDS && interval <= LONGEST_SECONDS)) {
       nextStartSeconds += interval > 0 && interval <= LONGEST_SECONDS ? interval : 0;
       seriesInterrupted = true;
       return;
     }
-    // An interval needs a beat at both ends. At the start and after a break, report the gap and
-    // add the opening beat, which has no interval of its own.
+    // An interval needs a beat at both ends. At the start and after a break, add the opening beat,
+    // which has no interval of its own. The time before it is reported as a gap, unless it is only
+    // a few seconds at the start of the recording.
     if (seriesInterrupted) {
       if (hasFirstBeat || nextStartSeconds > UsableSignalTracker.LONGEST_INTERVAL_SECONDS) {
         results.listener().gap(lastSeconds, nextStartSeconds, "missing");
@@ -75,6 +82,7 @@ public final class IntervalAnalysis {
   public void add(double seconds, double millis) throws IOException {
     timesAreWholeSeconds &= seconds == Math.rint(seconds);
     double start = seconds - millis / 1000;
+    // While all times have been whole seconds, they may be rounded, so allow one more second.
     boolean beatsAreMissing =
         start - nextStartSeconds > MIN_GAP_SECONDS + (timesAreWholeSeconds ? 1 : 0);
     if (millis > 0 && (beatsAreMissing || !hasFirstBeat)) {

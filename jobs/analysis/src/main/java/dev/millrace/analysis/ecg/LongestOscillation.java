@@ -29,10 +29,14 @@ final class LongestOscillation {
   /// while this is below `BEATS_TO_END_EPISODE`.
   private double ordinaryBeats = BEATS_TO_END_EPISODE;
 
+  // The current episode: its start, whether it includes a regular oscillation, how many beats and
+  // gaps have extended it, and whether it includes a period without beats.
   private double fromSeconds;
   private boolean oscillates;
   private int abnormalBeats;
   private boolean hasGap;
+
+  // The start and end of the longest qualifying episode so far, in seconds.
   private double longestFrom;
   private double longestTo;
 
@@ -88,6 +92,8 @@ final class LongestOscillation {
     }
   }
 
+  /// Returns the longest episode, if there was one. It is marked as lasting until the end if it
+  /// reaches into the last two seconds before `endSeconds`.
   Optional<Report.Stretch> finish(DoubleFunction<String> timeFormatter, double endSeconds) {
     double from = Figures.round(longestFrom);
     return longestTo > longestFrom

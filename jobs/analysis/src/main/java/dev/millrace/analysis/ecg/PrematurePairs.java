@@ -102,6 +102,8 @@ final class PrematurePairs {
         means, i -> i + 1 < means.length ? (intervals[i] + intervals[i + 1]) / 2 : Double.NaN);
     double[] localMedian = Medians.movingMedian(means, MEDIAN_WINDOW_RADIUS);
     boolean[] paired = new boolean[intervals.length];
+    // The first interval must be clearly shorter than the usual interval, the previous interval and
+    // the pair's own mean (`means[i]`).
     for (int i = 1; i + 1 < intervals.length; i++) {
       if (!paired[i]
           && intervals[i] < MAX_PREMATURE_RATIO * Math.min(localMedian[i], intervals[i - 1])

@@ -21,6 +21,9 @@ final class Rhythm {
   private long normalBeats;
   private long earlyBeats;
   private long fastInARow;
+
+  /// The number of runs of at least `RUN_BEATS` consecutive beats that are flagged as fast, and
+  /// whose mean rate exceeds `FAST_RATE` (100 beats per minute).
   private long fastRuns;
 
   /// The time at which the current run of fast beats began, or NaN once the run has been counted in
@@ -32,6 +35,8 @@ final class Rhythm {
     normalBeats += beat.label() == BeatLabel.NORMAL ? 1 : 0;
     earlyBeats += beat.label().isEarly() ? 1 : 0;
     fastInARow = beat.fast() ? fastInARow + 1 : 0;
+    // A run of n beats spans n - 1 intervals, which gives its mean rate. Once a run has been
+    // counted, its start is NaN, so the comparison is false for the rest of that run.
     if (fastInARow == 1) {
       runStartSeconds = beat.seconds();
     } else if (fastInARow >= RUN_BEATS
@@ -47,6 +52,9 @@ final class Rhythm {
     addTo(regularVariability, beat, beat.normalInterval() && beat.rhythm() == Beat.Kind.REGULAR);
   }
 
+  /// Passes the RR interval (the time since the previous beat) to `variability`, or reports why it
+  /// is left out. An interval of NaN means that this is the first beat, or that the signal had a
+  /// gap. Only *normal* intervals, which lie between two normal beats, are ever included.
   private static void addTo(HeartRateVariability variability, Beat beat, boolean included) {
     if (included) {
       variability.add(beat.seconds(), 1000 * beat.intervalSeconds());

@@ -80,11 +80,13 @@ final class RhythmClassifier {
   private final boolean[] irregular;
   private final boolean[] breathing;
   private final boolean[] fibrillating;
+
+  /// Positive for each beat whose rhythm appears to come from a pacemaker.
   private final double[] paced;
 
   /// Classifies all the beats. It first marks the beats with high jitter as irregular, and unmarks
-  /// those that breathing explains. It then checks each fast run separately, and finally looks for
-  /// fibrillation.
+  /// those that breathing explains. It then checks each fast run (a series of fast beats that
+  /// starts or ends suddenly) separately, and finally looks for fibrillation.
   ///
   /// If the recording has no ECG waveform, premature beats can't be recognized by their shape, so
   /// `PrematurePairs` finds them from their timing.
@@ -204,6 +206,7 @@ final class RhythmClassifier {
   /// interval is between two beats of the usual shape, and is not premature, noisy or a pause.
   private double[] localMedians(int[] plain, double[] values) {
     double[] ofPlain = Medians.movingMedian(values, WINDOW_RADIUS);
+    // Each beat takes the median of the first plain interval at or after it, or else of the last.
     double[] ofAll = new double[beats.size()];
     for (int i = 0, next = 0; i < ofAll.length; i++) {
       next += next + 1 < plain.length && plain[next] < i ? 1 : 0;

@@ -25,11 +25,17 @@ final class RhythmEvents {
   private final DoubleFunction<String> timeFormatter;
   private final Rates tenSeconds = new Rates(10);
   private final Rates minute = new Rates(60);
+
+  /// The runs of fast beats. A run whose mean rate exceeds `FAST_RATE` ranks above one whose rate
+  /// doesn't, and then a sustained run above a brief one. No beats are bridged.
   private final Runs fast =
       new Runs(
           Comparator.comparing(RhythmEvents::isFast).thenComparing(EcgSummary.Run::isSustained), 0);
+
+  /// The runs of ventricular beats, which are early and have an unusual shape.
   private final Runs ventricular =
       new Runs(Comparator.comparing(RhythmEvents::isFast), MAX_BRIDGED_BEATS);
+
   private long ventricularBeats;
   private long supraventricularBeats;
   private long pauses;
@@ -58,6 +64,7 @@ final class RhythmEvents {
   /// intervals.
   void addPause(double fromSeconds, double seconds) {
     pauses += seconds >= EcgSummary.Events.PAUSE_SECONDS ? 1 : 0;
+    // Keep the longest. The comparison is negated so that it also holds for the initial NaN.
     if (!(seconds <= longestPauseSeconds)) {
       longestPauseSeconds = seconds;
       longestPauseStart = fromSeconds;
@@ -153,6 +160,11 @@ final class RhythmEvents {
       this.order = order.thenComparingLong(EcgSummary.Run::beats);
     }
 
+    /// Extends or ends the current run. A fast beat of another kind doesn't end an established run
+    /// at once: up to `maxBridged` consecutive ones are *bridged*. A gap in the signal, which gives
+    /// the beat an interval of NaN, always ends the run.
+    ///
+    /// @param inRun whether the beat is of the kind that these runs consist of
     void add(Beat beat, boolean inRun) {
       if (!inRun
           && beats >= ESTABLISHED_BEATS

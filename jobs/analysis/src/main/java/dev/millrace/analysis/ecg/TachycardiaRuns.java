@@ -14,6 +14,10 @@ import java.util.stream.IntStream;
 /// run of three beats.
 ///
 /// The class also finds *salvos*, which are short runs separated only by single slow beats.
+///
+/// An interval is NaN where it is unknown, which is called a *gap*. Any comparison with NaN is
+/// false, so `!(a < b)` means "`a >= b`, or there is a gap", and `interval > 0` means "not a gap".
+/// A run that borders on a gap therefore counts as starting or ending suddenly.
 final class TachycardiaRuns {
   /// A fast rhythm that lasts for more beats than this is considered the usual rhythm, unless it
   /// starts at full speed.
@@ -99,9 +103,8 @@ final class TachycardiaRuns {
   /// Marks the runs that begin suddenly. The baseline for each run is the median of the recent
   /// intervals outside runs.
   ///
-  /// @param suddenEnds whether to mark all such runs. If false, a run is marked only if it ends
-  ///   gradually, or if it is a long paroxysmal run that lasts until a gap or the end of the
-  ///   series.
+  /// @param markAll whether to mark all such runs. If false, a run is marked only if it is a long
+  ///   paroxysmal run that lasts until a gap or the end of the series, or if it ends gradually.
   private void findRuns(boolean markAll) {
     double[] baseline = new double[BASELINE_BEATS];
     Arrays.fill(baseline, Medians.of(intervals, 0, MAX_BEATS));
@@ -143,6 +146,7 @@ final class TachycardiaRuns {
       sum += intervals[end];
     }
     int count = end - start;
+    // The loop above stops after `MAX_BEATS`. Only a paroxysmal run is followed to its real end.
     if (count > MAX_BEATS && isParoxysmal(start, baselineInterval)) {
       while (end < intervals.length && intervals[end] <= limit) {
         end++;
@@ -151,6 +155,7 @@ final class TachycardiaRuns {
     }
     boolean sudden =
         end == intervals.length || !(intervals[end] < SUDDEN_CHANGE_RATIO * intervals[end - 1]);
+    // A run needs a known interval before or after it, to show that the rate changed at all.
     boolean hasAdjacentInterval =
         intervals[start - 1] > 0 || (end < intervals.length && intervals[end] > 0);
     if (!sudden && count > MAX_SHORT_RUN_BEATS && intervals[start - 1] > 0) {

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /// Tracks the stretches (periods) of an ECG that are unusable, for example because the signal is
 /// flat or samples are missing. It receives beats from the beat detector and forwards them to the
-/// labeller, ensuring that no RR interval spans an unusable stretch.
+/// labeller, ensuring that no RR interval (the time between two beats) spans an unusable stretch.
 ///
 /// It also reports long periods without beats as pauses. A pause continues through a stretch that
 /// is flat or merely has no beats. Any other kind of unusable stretch interrupts it.
@@ -87,6 +87,7 @@ final class UsableSignalTracker implements QrsFinder.Listener {
   @Override
   public void gap(double fromSeconds, double toSeconds, String reason) {
     advanceTo(fromSeconds);
+    // These two kinds of gap interrupt a pause. The third kind, `flat`, lets it continue.
     if (reason.equals(QrsFinder.OSCILLATION) || reason.equals("missing")) {
       endPause();
     }

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.function.DoubleFunction;
 
 /// Writes `variability.csv`, which has the heart rate variability statistics of each time window
-/// that contains a beat. An RR interval belongs to the window in which it ends. Not thread-safe.
+/// that contains a beat. An RR interval (the time between two consecutive beats) belongs to the
+/// window in which it ends. The statistics, such as SDNN and RMSSD, are defined in
+/// `EcgSummary.Variability`. Not thread-safe.
 final class VariabilityWindows {
   private static final int DEFAULT_WINDOW_SECONDS = 300;
   private static final String HEADER =

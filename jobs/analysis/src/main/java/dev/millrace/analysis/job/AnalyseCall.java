@@ -80,7 +80,9 @@ record AnalyseCall(Template template, Optional<Script> script) implements Call {
           "recording: the job and its template do not name the same script: use 'millrace analyse'");
     }
     try (Output output = new Output(context::check, context::offerToIdleSlot)) {
-      // Stream only if there is no script, because a script needs to read cleaned.csv back.
+      // Result files are normally buffered in temporary files, and copied to the result at the end.
+      // They may be streamed straight to the result only if a partly written file can be discarded,
+      // and if there is no script, because a script needs to read cleaned.csv back.
       if (script.isEmpty()) {
         context
             .fileDiscarder()

@@ -47,9 +47,10 @@ public final class AnalyseInstruction implements Instruction {
   /// Returns the version of this instruction's behaviour, which increases with
   /// [Report#CHECKS_VERSION], the version of the analysis's checks.
   ///
-  /// When the checks change, a rule (an automation on a folder) has to recompute its earlier
-  /// results. Because the two versions increase together, a result that is still waiting to be
-  /// recomputed is never shown with the outcome "nothing stands out".
+  /// A higher version here makes rules (automations on folders) recompute their earlier results. A
+  /// higher `CHECKS_VERSION` marks earlier reports as outdated, which keeps them from being shown
+  /// as "nothing stands out". The two must increase together, so that a result that is still
+  /// waiting to be recomputed is never shown that way.
   @Override
   public long semantics() {
     return Report.CHECKS_VERSION + 2L;

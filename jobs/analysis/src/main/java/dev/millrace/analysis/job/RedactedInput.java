@@ -11,6 +11,8 @@ import java.util.Optional;
 /// A task's input with the recording's files replaced by their redacted form, which may be sent to
 /// a volunteer (a PC outside the cluster that contributes CPU time). See [Redaction].
 ///
+/// @param segments the parts of the input. Each is a whole file, so an offset within a segment (for
+///   `read`) is also the offset within its file (for `readInput`)
 /// @param files one redacted file for each input segment
 record RedactedInput(List<Segment> segments, List<Source> files) implements PieceInput {
   /// Redacts a recording, or returns nothing if it must stay in the cluster.

@@ -40,9 +40,13 @@ import java.util.stream.Stream;
 /// @param timing the table's clock and sampling rate
 /// @param warnings receives any guesses that were made, and the reasons why a column was not used
 record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnings) {
+  /// How much of a column's beginning is *probed*, that is, tested for an ECG waveform.
   private static final int PROBE_SECONDS = 20;
+
   private static final int MAX_PROBE_SAMPLES = 100_000;
   private static final int MAX_PROBED_COLUMNS = 12;
+
+  /// The minimum number of rows for a table to be read as a list of heartbeat times.
   private static final int MIN_BEATS = 8;
 
   /// Matches a cell that could be a beat's annotation: a code of up to three characters, such as
@@ -60,6 +64,8 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
     if (timing.sampling().perSecond() >= EcgAnalysis.MIN_HERTZ) {
       leads(checkCancelled).forEach(column -> uses.put(column, Field.Use.LEAD));
     } else {
+      // The sampling rate is too low to find beats in a waveform. Warn if a column is named like a
+      // lead, unless the table has at most two rows per second.
       scan.numericColumns().stream()
           .map(scan::bestName)
           .filter(name -> LeadNames.isLead(name) && timing.sampling().perSecond() > 2)
@@ -97,6 +103,8 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
   /// 2 and 3 seconds are too regular, and are taken to come from a data logger.
   boolean rowsAreBeats() {
     List<Long> times = timing.micros();
+    // The table must be in wide format (not one row per named measurement), and its measurement
+    // columns may hold only beat annotations, not numbers.
     if (!scan.header().isWide()
         || !scan.numericColumns().isEmpty()
         || times.size() < MIN_BEATS
@@ -105,12 +113,14 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
             .allMatch(i -> scan.sample().mostCellsMatch(i, BEAT_LABEL.asMatchPredicate()))) {
       return false;
     }
+    // The times between rows that could be heartbeat intervals: 0.2 to 4 seconds.
     long[] steps =
         IntStream.range(1, times.size())
             .mapToLong(i -> times.get(i) - times.get(i - 1))
             .filter(step -> step >= 200_000 && step <= 4_000_000)
             .toArray();
-    // Rule out a data logger, which writes at whole or half seconds.
+    // More than 80% of the rows must be spaced like that. At least one step must also not be a
+    // multiple of half a second, which rules out a data logger.
     boolean beats =
         steps.length > 0.8 * times.size()
             && Arrays.stream(steps).anyMatch(step -> step % 500_000 != 0);
@@ -232,6 +242,9 @@ record BeatSourceColumns(TableScan scan, Timing timing, Consumer<Warning> warnin
         IntStream.range(0, values.length)
             .filter(i -> values[i] > 0 && timing.micros().get(i) != DateText.NONE)
             .toArray();
+    // Compare each row's interval with its `step`, the time since the previous row. `steps` holds
+    // the distinct steps, so having several means that the rows are unevenly spaced. A step of 5
+    // seconds or more, or a negative one, is left out of `steps` and of both totals.
     Set<Long> steps = new HashSet<>();
     double intervalSumMicros = 0;
     double elapsedMicros = 0;

@@ -169,6 +169,7 @@ record ColumnRoles(Sample sample, Template template) {
             .cells(channel)
             .map(cell -> vitalSignByName.computeIfAbsent(cell, template::column))
             .toList();
+    // Start with the count that a column must reach: just over half of the rows with a vital sign.
     long bestCount = vitalSignByRow.stream().flatMap(Optional::stream).count() / 2 + 1;
     int best = -1;
     for (int column = 0; column < sample.headings().size(); column++) {
@@ -240,8 +241,9 @@ record ColumnRoles(Sample sample, Template template) {
   ///
   /// @param value the index of the value column, or -1 if that is not known yet
   private int findChannelColumn(int value) {
-    // An ID that is unique to each row does not name a measurement, so prefer a column whose values
-    // repeat.
+    // Start with a column that has a name such as `parameter`. The name counts only if the value
+    // column also has a plain name such as `value`. Prefer a column whose values repeat, because an
+    // ID that is unique to each row does not name a measurement.
     List<Integer> candidatesByName =
         value >= 0 && sample.heading(value).matches(VALUE)
             ? nonEmptyColumnsNamed(CHANNEL)
@@ -253,6 +255,7 @@ record ColumnRoles(Sample sample, Template template) {
                 candidatesByName.stream())
             .findFirst()
             .orElse(-1);
+    // Any column that names more vital signs wins, unless at least half of its cells are empty.
     long bestCount = best < 0 ? 0 : countVitalSignNames(best);
     for (int i = 0; i < sample.headings().size(); i++) {
       long vitalSignCount =
@@ -296,8 +299,9 @@ record ColumnRoles(Sample sample, Template template) {
                     && sample.repeats(i)
                     && (devices.isEmpty() || !sample.heading(i).hasName("room")))
             .toList();
-    // Prefer a clear name such as `patient`. Next come the vaguer names whose values repeat, as
-    // long as they include every column such as `subject_study_id`. Otherwise use those columns.
+    // Prefer a clear name such as `patient`. Next come the vaguer names whose values repeat
+    // (`repeating`). But if they leave out a column with a name such as `subject_study_id` (`ids`),
+    // use `ids` instead.
     List<Integer> ids = nonEmptyColumnsNamed(ID_OF_PERSON);
     return Stream.of(nonEmptyColumnsNamed(PERSON), repeating.containsAll(ids) ? repeating : ids)
         .filter(columns -> !columns.isEmpty())

@@ -41,6 +41,8 @@ record Flowsheet(List<Rows.Line> lines, Dialect dialect) implements Rows.Opener 
     if (!hasVitalSignRow(rows, hints) || (long) rows.size() * rows.getFirst().size() > MAX_CHARS) {
       return table;
     }
+    // Turn each column into a line. The first column, with the names of the vital signs, becomes
+    // the header. Any other column is kept only if it is headed by a time.
     List<Rows.Line> lines = new ArrayList<>();
     for (int i = 0; i < rows.getFirst().size(); i++) {
       int column = i;
@@ -67,10 +69,13 @@ record Flowsheet(List<Rows.Line> lines, Dialect dialect) implements Rows.Opener 
       return false;
     }
     long times = cells.stream().filter(DateText::isTime).count();
+    // `MIN_TIMES` also serves as the limit on the cells that are neither empty nor times.
     return times >= MIN_TIMES
         && times + MIN_TIMES >= cells.stream().filter(cell -> !cell.isEmpty()).count();
   }
 
+  /// Whether one of the first rows below the header starts with the name of a measurement, and has
+  /// a measured value.
   private static boolean hasVitalSignRow(List<List<String>> rows, HeaderHints hints) {
     return rows.stream()
         .skip(1)

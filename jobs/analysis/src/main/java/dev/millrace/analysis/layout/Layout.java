@@ -30,6 +30,11 @@ import java.util.stream.Collectors;
 /// the file's contents and the template (the user's analysis settings). Anything ambiguous becomes
 /// a `FormatQuestion`, a question for the user. Once constructed, a layout may be read by any
 /// thread.
+///
+/// A table has either one column per vital sign (it is *wide*), or one row per measurement. In the
+/// second form, each row names the kind of measurement, which is called its *item*. The data
+/// columns and items become *fields*. A field *has rules* if it has a valid range, thresholds or a
+/// part in the NEWS2 early warning score.
 public final class Layout {
   /// Above this sampling rate, a table is considered to contain waveforms.
   private static final double FASTEST_TREND_HERTZ = 10;

@@ -29,6 +29,11 @@ import java.util.stream.Stream;
 /// small numbers, or one whose name suggests something else, needs more evidence: it must
 /// distinguish rows with the same time, or the time or a vital sign must jump when its value
 /// changes.
+///
+/// A table is *wide* (`header.isWide()`) if it has one column per vital sign. Otherwise, it has one
+/// row per measurement, and its *channel* column says which vital sign the row is about.
+///
+/// @param sample the first rows of the table
 record PersonColumnCandidates(Sample sample, Template template, Header header) {
   private static final Pattern NON_PERSON_NAME =
       Pattern.compile(
@@ -193,6 +198,8 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
         IntStream.range(1, cells.size())
             .filter(i -> !cells.get(i).equals(cells.get(i - 1)))
             .count();
+    // Blocks have fewer changes than distinct values. Alternating means a change in at least a
+    // quarter of the rows.
     if (header.isWide() && changes >= sample.distinctCount(column) && changes * 4 < cells.size()) {
       return false;
     }
@@ -216,6 +223,8 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
   /// For example, a heart rate of 60, 61, 60 under the label `A`, followed by 95, 96, 95 under `B`,
   /// changes by 1 within a label and by 35 between them, which is more than three times as much.
   private boolean jumps(int column, double[] values) {
+    // A *series* is the rows with the same person, key and channel, and only its rows are compared
+    // with each other. The maps hold the latest row of each series, and of each label in a series.
     Map<List<String>, Integer> lastOfSeries = new HashMap<>();
     Map<List<Object>, Integer> lastOfLabel = new HashMap<>();
     List<Double> between = new ArrayList<>();
@@ -235,6 +244,7 @@ record PersonColumnCandidates(Sample sample, Template template, Header header) {
         within.accept(Math.abs(values[i] - values[previousWithSameLabel]));
       }
     }
+    // More than half of the changes between labels must be jumps.
     double jump = JUMP_FACTOR * Math.max(1, within.getAverage());
     return within.getCount() > 0
         && between.stream().filter(change -> change > jump).count() * 2 > between.size();

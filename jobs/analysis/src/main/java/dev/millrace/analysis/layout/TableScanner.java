@@ -69,6 +69,9 @@ final class TableScanner {
                 && columns.values().stream().noneMatch(ColumnProfile::isUndetermined)));
   }
 
+  /// Adds a data row. Its time goes to the detection of the time format if the row is a required
+  /// one, or if that format is still unknown. Its values go to the profile of each column or, in a
+  /// table with one row per measurement, to the profile of the row's item.
   private void add(long line, List<String> cells, boolean pastRequiredRows) {
     if (!pastRequiredRows || !(timeFormatGiven || clock.hasSeenEnoughRows())) {
       String time = header.time().text(cells);

@@ -50,6 +50,8 @@ public record TemplateProposal(
     List<String> names = header.names();
     Dialect dialect = layout.table().dialect();
     DecimalMark decimal = layout.scan().scanner().decimal();
+    // 1 is the template format's version. Unless `given` says how to handle duplicates, the first
+    // row wins among those with the same person, time, channel and further detected key columns.
     return new Template(
         1,
         given.name(),

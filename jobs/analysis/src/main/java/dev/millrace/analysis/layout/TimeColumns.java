@@ -47,9 +47,15 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
           .toList();
   private static final Pattern ENDS_IN_TIME = Pattern.compile(".{4,}(?:offset|timestamp)");
   private static final Pattern SHORT_UNIT = Pattern.compile("h|hrs?|mins?|s");
+
+  /// A time of day such as `0800` or `080015`.
   private static final Pattern WITHOUT_COLONS =
       Pattern.compile("(?:[01]\\d|2[0-3])(?:[0-5]\\d){1,2}");
+
+  /// A time of day such as `8.00.15`.
   private static final Pattern WITH_POINTS = Pattern.compile("[012]?\\d\\.[0-5]\\d\\.[0-5]\\d");
+
+  /// The name of a column that numbers the days of a stay or study. `pod` is the postoperative day.
   private static final Pattern DAY_COUNT =
       Pattern.compile("(?:study|icu|hospital|postop)?(?:days?|tag)(?:no|nr|number)?|pod");
 
@@ -96,6 +102,8 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
     return text.toString().replace(" 00:00:00 ", " ");
   }
 
+  /// Adds up a day count, hours, and any minutes and seconds. Before each cell is added, the sum is
+  /// converted to that cell's unit: times 24 for the hours, and times 60 for the others.
   private String elapsed(List<String> cells) {
     double sum = 0;
     for (int i = 0; i < columns.size(); i++) {
@@ -192,8 +200,9 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
             > 0.95;
   }
 
-  /// Whether a column holds times of day. A ward chart may write 8 o'clock as `0800`. A count of
-  /// seconds can be told apart, because it soon reaches a number that is not a valid time.
+  /// Whether a column holds times of day, such as `8:00`, `8.00.00` or, as on a ward chart, `0800`.
+  /// Plain digits count only if the heading has no unit of time and every number is a valid time.
+  /// That rules out a count of seconds, which soon reaches a number such as `1060`.
   private static boolean hasTimesOfDay(Sample sample, int column) {
     return sample.mostCellsMatch(
             column, cell -> DateText.timeOfDay(cell) >= 0 || WITH_POINTS.matcher(cell).matches())

@@ -86,6 +86,7 @@ record Title(
   /// Extracts the metadata from title lines. The sampling rate comes from a labelled rate, or else
   /// from any frequency in Hz, or else from the time between samples.
   private static Title ofLines(List<String> lines) {
+    // In each pattern, group 1 is the number. Group 2 is the `k` of kHz, or the interval's unit.
     OptionalDouble rate =
         find(lines, RATE)
             .or(() -> find(lines, HERTZ))
@@ -134,6 +135,8 @@ record Title(
     List<String> first = table.data().getFirst().cells();
     double seconds = number(first.getFirst());
     double next = number(table.data().get(1).cells().getFirst());
+    // Take a number for a Unix time if it falls between 2001 and 2096. Otherwise, the cell must
+    // spell out a date and time.
     String start =
         seconds > 1e9 && seconds < 4e9
             ? Instant.ofEpochMilli(Math.round(seconds * 1000)).toString()

@@ -251,6 +251,12 @@ record VitalSignResolver(Template template, Consumer<Warning> warnings) {
           new Field(
               heading.written(), converted.get(), Field.Use.VALUES, Field.Scale.NONE, listed));
     }
+    // The first matching case applies:
+    // 1. A temperature is labelled °F or K, but its values look like °C: ignore the label.
+    // 2. A temperature is labelled °F, or its values look like °F: convert the limits to °F.
+    // 3. A temperature is labelled K: convert the values to °C.
+    // 4. The column has some other unit than expected: it isn't this vital sign.
+    // 5. Most values are impossible: try a scale factor.
     boolean celsius = expected.equals("°c");
     Field.Scale scale = Field.Scale.NONE;
     if (celsius

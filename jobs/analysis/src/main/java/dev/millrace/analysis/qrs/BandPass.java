@@ -9,6 +9,8 @@ final class BandPass {
   /// coefficient `b2` is omitted because it equals `b0`.
   private record Section(double b0, double b1, double a1, double a2) {
     static Section of(boolean highPass, double cornerHertz, double hertz) {
+      // `k` is the prewarped corner frequency. The corner is capped at 0.45 of the sampling rate,
+      // because the tangent goes to infinity at 0.5, the Nyquist frequency.
       double k = StrictMath.tan(Math.PI * Math.min(cornerHertz / hertz, 0.45));
       double norm = 1 / (1 + Math.sqrt(2) * k + k * k);
       double b0 = highPass ? norm : k * k * norm;

@@ -55,8 +55,12 @@ final class BeatModel {
 
   private static final double T_SHARE = 0.2;
 
+  // The widths of the windows in which shapes are taken from the unfiltered signal. The first is
+  // used for P waves and for everything that is compared with them, and the second for T waves.
   private static final double P_WIDTH_SECONDS = 0.14;
   private static final double T_WIDTH_SECONDS = 0.26;
+
+  /// The number of consecutive weak waves, including the one in question, that are judged together.
   private static final int NEARBY_WAVES = 9;
 
   /// The median strength of the reference beats.
@@ -67,6 +71,7 @@ final class BeatModel {
   /// The median shape of the reference beats in the unfiltered signal.
   private final Shape unfiltered;
 
+  /// Whether the reference beats resemble each other enough not to be artefacts.
   private final boolean trusted;
 
   /// The median shapes of the signal from 100 to 340 ms before the reference beats, in steps of 5
@@ -120,6 +125,7 @@ final class BeatModel {
   ///    followed by T waves.
   private boolean isBeat(Candidate wave, List<Candidate> nearby, LeadSamples samples) {
     Shape shape = median(nearby);
+    // Rule 1: narrow beats between large ventricular ones.
     if (shape.equivalentHertz() > NARROWER_FREQUENCY_RATIO * medianBeatShape.equivalentHertz()
         && wave.strength() > STRAY_STRENGTH_RATIO * strength
         && areOfOneKind(nearby, shape)) {
@@ -135,15 +141,19 @@ final class BeatModel {
                 && p.correlation(raw) > unfiltered.correlation(raw))) {
       return false;
     }
+    // Rules 3 and 4. `likeBeat` is the better of two correlations with the reference beats: that of
+    // the wave itself, and that of the nearby waves' median.
     if (likeBeat >= SAME_FORM_CORRELATION || wave.strength() > FAINT_STRENGTH_RATIO * strength) {
       return true;
     }
     if (wave.strength() < NOISE_STRENGTH_RATIO * strength) {
       return false;
     }
+    // Rule 5: there are too few waves to judge them by their common shape.
     if (nearby.size() < MIN_FAINT_WAVES) {
       return wave.strength() > STRAY_STRENGTH_RATIO * strength || likeBeat >= SAME_KIND_CORRELATION;
     }
+    // Rule 6. A shape's `size()` is its amplitude.
     return areOfOneKind(nearby, shape)
         && (shape.equivalentHertz()
                 > Math.min(

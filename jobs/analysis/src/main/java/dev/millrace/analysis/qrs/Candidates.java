@@ -44,7 +44,10 @@ final class Candidates {
   private final LeadSamples samples;
   private final double hertz;
   private final double[] envelope;
+
+  /// The lead's samples, with baseline wander and high-frequency noise filtered out.
   private final double[] wave;
+
   private final int windowSamples;
 
   Candidates(LeadSamples samples) {
@@ -53,6 +56,7 @@ final class Candidates {
     this.envelope = envelopeOf(BandPass.apply(samples.samples, hertz, LOW_HERTZ, HIGH_HERTZ));
     this.wave = samples.wave;
     this.windowSamples = toSampleCount(WINDOW_SECONDS);
+    // Find no candidates where this lead is missing or flat while another lead has a signal.
     samples.absent.stream().forEach(i -> envelope[i] = 0);
   }
 
@@ -61,7 +65,9 @@ final class Candidates {
     return envelope;
   }
 
-  /// The candidates in the order of time.
+  /// Returns the candidates in time order. The block is divided into windows of two seconds. Each
+  /// window gets a level from the envelope's maxima in the windows around it, and every peak above
+  /// a small fraction of that level becomes a candidate.
   List<Candidate> find() {
     int windows = Math.max(1, envelope.length / windowSamples);
     double[] maxima = new double[windows];
@@ -137,6 +143,7 @@ final class Candidates {
       while (envelope[peak] < maxima[window]) {
         peak++;
       }
+      // A window votes for the sign of its larger deflection. One without a signal doesn't vote.
       votes +=
           Math.signum(maxima[window])
               * Math.signum(wave[extreme(peak, 1)] + wave[extreme(peak, -1)]);

@@ -65,7 +65,10 @@ final class Lead {
   /// The samples between the beats that have steep slopes.
   private final BitSet steepSamples = new BitSet();
 
+  /// The indexes of the beats that are spikes.
   private final BitSet spikes = new BitSet();
+
+  /// For each second of the block, the number of spikes within `SPIKE_RADIUS_SECONDS` of it.
   private final int[] spikesNear;
 
   Lead(LeadSamples samples, AsystoleFilter asystoleFilter) {
@@ -105,6 +108,7 @@ final class Lead {
         refuting += !shows && other.contradicts(this, times[beat]) ? 1 : 0;
       }
       spikes.set(beat, refuting > showing);
+      // Count +1 for a marked detection, and -1 for one that no other lead confirms or refutes.
       if (leads.size() > 1 && (showing == 0 || refuting > showing)) {
         addNear(refutedMinusUndecided, beat, refuting > showing ? 1 : -1);
       }

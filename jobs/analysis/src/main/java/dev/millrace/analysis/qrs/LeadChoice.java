@@ -9,6 +9,9 @@ import java.util.List;
 ///
 /// Each second of each lead has a cost, and so does each switch between leads. The Viterbi
 /// algorithm finds the cheapest path. The other leads are then used to correct individual beats.
+///
+/// A lead's *noise* is the strength of its slopes between beats, as a fraction of a typical beat's.
+/// A beat is *clear* if it is strong and its shape recurs.
 final class LeadChoice {
   /// Noise below this level does no harm, so it is no reason to leave a lead.
   private static final double HARMLESS_NOISE = 0.08;
@@ -38,7 +41,7 @@ final class LeadChoice {
 
   private static final double LONG_INTERVAL_RATIO = 1.4;
 
-  /// A beat of one lead.
+  /// A beat of one lead: the lead's index, the beat's index within that lead, and its time.
   record Chosen(int lead, int beat, double seconds) {}
 
   private final List<Lead> leads;
@@ -193,6 +196,7 @@ final class LeadChoice {
     if (!extra || own.isClear(beat.beat)) {
       return false;
     }
+    // Each other low-noise lead votes +1 if it lacks the beat, and -1 if it shows it.
     int votes = 0;
     for (int index = 0; index < leads.size(); index++) {
       Lead other = leads.get(index);

@@ -38,6 +38,8 @@ public final class Medians {
   /// begin with it, whichever is lower. This follows a sudden change at once, and ignores a short
   /// rise.
   static double[] lowerOfMediansBeforeAndAfter(double[] values, int length) {
+    // `from[i]` is the median of the range that begins at `i`. The range that ends at `i` begins at
+    // `i - length + 1`.
     double[] from = moving(values, 0, length);
     double[] medians = new double[values.length];
     Arrays.setAll(medians, i -> Math.min(from[i], from[Math.max(0, i - length + 1)]));
@@ -48,6 +50,7 @@ public final class Medians {
   private static double[] moving(double[] values, int offset, int length) {
     Medians range = new Medians(length);
     double[] medians = new double[values.length];
+    // `range` holds the last `length` values before `end`. Slide it forward for each index.
     int end = 0;
     for (int i = 0; i < values.length; i++) {
       for (; end < Math.min(Math.max(0, i + offset) + length, values.length); end++) {

@@ -67,14 +67,22 @@ final class Morphology {
   private static final double MAX_NOISE = 0.22;
 
   private static final double MIN_SIMILARITY = 0.85;
+
+  /// The number of beats on each side that count as being around a beat.
   private static final int NOISE_REACH = 3;
 
   /// If beats are this similar, the activity between them is tall P or T waves instead of noise.
   private static final double CLEAN_SIMILARITY = 0.97;
 
   private final List<Lead> leads;
+
+  /// The block's beats in time order, each with the lead whose detection was chosen for it.
   private final List<Chosen> beats;
+
+  /// For each beat, the seconds since the previous beat. NaN for the first beat.
   private final double[] intervals;
+
+  /// For each beat, the typical interval among the beats around it.
   private final double[] usualIntervals;
 
   /// The weighted sum of each beat's deviations in all leads. Dividing it by the beat's entry in
@@ -217,6 +225,8 @@ final class Morphology {
         Math.max(
             Math.max(OTHER_DISTANCE, TIMES_SCATTER * template.scatter()),
             TIMES_NOISE * lead.noise(seconds));
+    // The lead's weight falls with the cube of its uncertainty, so a clean lead dominates a noisy
+    // one. The uncertainty grows with the model beats' scatter, the noise, and nearby artefacts.
     double uncertainty =
         Math.max(MIN_SCATTER, template.scatter())
             + lead.noise(seconds)

@@ -10,9 +10,14 @@ import java.util.List;
 /// pure sine wave. The fraction of the signal that remains is called the leakage: it is near 0 for
 /// a sine wave.
 final class Oscillations {
+  /// The leakage is measured in overlapping windows of this length, one every `STEP_SECONDS`.
   private static final double WINDOW_SECONDS = 2;
+
   private static final double STEP_SECONDS = 0.5;
+
+  /// An oscillation must last at least this long, at a frequency between the next two constants.
   private static final double SHORTEST_SECONDS = 3;
+
   private static final double LOWEST_HERTZ = 2.5;
   private static final double HIGHEST_HERTZ = 8;
 

@@ -12,7 +12,11 @@ final class PacingSpikes {
   private static final double EARLIEST_SECONDS = 0.28;
 
   private static final double LATEST_SECONDS = 0.03;
+
+  /// The distance from a sample to each of the two neighbours against which its bend is measured.
   private static final double HALF_WIDTH_SECONDS = 0.006;
+
+  /// How far a beat is taken to extend on either side of its largest deflection.
   private static final double BEAT_SECONDS = 0.1;
 
   /// A spike's bend must exceed `SHARE_OF_BEAT` times the height of its beat, and `TIMES_NOISE`
@@ -24,6 +28,7 @@ final class PacingSpikes {
   /// A spike's bend must be at least this multiple of the largest bend in the beat that follows.
   private static final double TIMES_BEAT = 2.5;
 
+  /// A spike's bend must exceed this share of its bend over three times the width.
   private static final double MIN_IMPULSE_RATIO = 0.45;
 
   private PacingSpikes() {}
@@ -56,6 +61,7 @@ final class PacingSpikes {
         || !isImpulse(samples.samples, peak, halfWidth)) {
       return false;
     }
+    // Compare the peak with every bend from just after the spike to the end of the beat.
     for (int i = peak + 4 * halfWidth; i <= end; i++) {
       if (peakBend < TIMES_BEAT * bend(samples.samples, i, halfWidth)) {
         return false;

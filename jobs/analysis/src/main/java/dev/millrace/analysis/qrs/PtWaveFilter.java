@@ -29,6 +29,7 @@ final class PtWaveFilter {
   /// The time after a beat's peak at which the search for its T wave begins.
   private static final double T_FROM_SECONDS = 0.12;
 
+  /// The time after a wave's peak at which `lacksTWave` stops looking for its T wave.
   private static final double T_TO_SECONDS = 0.32;
 
   /// The start of the period after a ventricular beat in which its T wave must point in the
@@ -47,6 +48,8 @@ final class PtWaveFilter {
   private static final double AFTER_T_SECONDS = 0.3;
 
   private static final double ONSET_SECONDS = 0.08;
+
+  /// The time after a wave's peak at which `isComplexAfter` stops looking for its T wave.
   private static final double T_END_SECONDS = 0.38;
 
   /// The fine details of a wave are trusted only if the background noise is below this fraction of
@@ -87,6 +90,7 @@ final class PtWaveFilter {
 
   private static final double MAX_PROMINENCE_RATIO = 0.85;
 
+  /// The number of waves on each side that `recurs` searches for repetitions.
   private static final int NEARBY_WAVES = 12;
 
   /// A pair of beat and companion counts as recurring if at least this fraction of the similar
@@ -154,8 +158,9 @@ final class PtWaveFilter {
         .isEmpty();
   }
 
-  /// Whether a wave resembles a known companion nearby. A P wave can also occur alone, when its
-  /// beat is blocked or falls beyond the end of the block.
+  /// Whether a wave closely resembles a known companion nearby, and resembles it more than that
+  /// companion's beat. The wave needs no beat beside it, because a P wave can also occur alone: the
+  /// heart may fail to conduct its beat, or the beat may lie beyond the samples being processed.
   private boolean isCompanion(Candidate wave) {
     return companionsByTime
         .subMap(wave.seconds() - ALONE_SECONDS, wave.seconds() + ALONE_SECONDS)

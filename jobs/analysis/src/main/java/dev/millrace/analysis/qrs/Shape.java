@@ -15,7 +15,7 @@ final class Shape {
   /// The points have the mean 0, and their squares add up to 1.
   private final double[] points;
 
-  /// The length of the vector before it was scaled.
+  /// The length of the vector before it was scaled, which measures the wave's amplitude.
   private final double size;
 
   private Shape(double[] points) {
@@ -58,6 +58,7 @@ final class Shape {
     return withoutSlope(points);
   }
 
+  /// Subtracts the slope of the least-squares line through the points.
   private static Shape withoutSlope(double[] points) {
     double products = 0;
     double squares = 0;
@@ -102,6 +103,8 @@ final class Shape {
   /// Returns 0 for equal waves, and about 1.4 for unrelated ones. The size counts less than the
   /// form, because breathing and posture change it.
   double distance(Shape other) {
+    // `2 - 2 * correlation` is the squared distance between the two normalized vectors. The
+    // relative difference in size, from -1 to 1, is added as a further dimension.
     double sizeDifference = size == other.size ? 0 : (size - other.size) / (size + other.size);
     return Math.sqrt(Math.max(0, 2 - 2 * correlation(other)) + 2 * sizeDifference * sizeDifference);
   }

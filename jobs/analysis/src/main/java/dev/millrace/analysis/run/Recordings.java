@@ -234,6 +234,8 @@ public final class Recordings {
     List<Found> found = new ArrayList<>();
     for (Candidate one : mains) {
       String stem = nameOf(one.path());
+      // The stem (the path without its extension) must be neither another file's stem nor another
+      // file's path. For example, `a.csv.txt` can't be named `a.csv` if there is a file `a.csv`.
       boolean stemIsUnique =
           stems.getOrDefault(stem, 0) == 1 && (stem.equals(one.path()) || !paths.containsKey(stem));
       String name =

@@ -6,8 +6,13 @@ import dev.millrace.tables.Source;
 final class ByteInput {
   private final Source source;
   private final int bufferBytes;
+
+  /// The file offset of the first byte that hasn't been read into `buffer` yet.
   private long position;
+
   private byte[] buffer = new byte[0];
+
+  /// The index in `buffer` of the next byte to return.
   private int at;
 
   ByteInput(Source source, long offset, int bufferBytes) {

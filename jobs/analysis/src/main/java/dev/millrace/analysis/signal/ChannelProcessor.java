@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// Processes the samples of one channel of an EDF or WFDB recording: it drops or flags values that
 /// are out of range or mean "no signal", counts them for the report, and writes the channel's
 /// chart. Not thread-safe.
+///
+/// The samples arrive as *cells*, one for each row (point in time) of the recording. NaN is a
+/// missing value. `FrameRows.NO_SAMPLE` means that the channel isn't sampled at that row's time,
+/// and such a cell is neither counted nor charted.
 final class ChannelProcessor {
   final Channel channel;
   final int decimals;
@@ -52,6 +56,7 @@ final class ChannelProcessor {
             .column(channel.name())
             .filter(one -> isVitalSign || one.unit().orElse(unit).equalsIgnoreCase(unit));
     Optional<Column> range = column.filter(one -> !isVitalSign || !hasOtherUnit(one, vitalSigns));
+    // Widen the range by the samples' rounding error, which is half the channel's resolution.
     this.min = range.flatMap(Column::min).orElse(Double.NEGATIVE_INFINITY) - channel.halfStep();
     this.max = range.flatMap(Column::max).orElse(Double.POSITIVE_INFINITY) + channel.halfStep();
     this.outOfRangeAction = column.flatMap(Column::outside).orElse(Column.Outside.DROP);
@@ -79,10 +84,12 @@ final class ChannelProcessor {
         && found.values().mean().filter(mean -> !column.isPossibleValue(mean)).isPresent();
   }
 
+  /// Whether an out-of-range sample discards its whole row, including the other channels' samples.
   boolean mayReject() {
     return outOfRangeAction == Column.Outside.REJECT;
   }
 
+  /// Whether the caller must discard the whole row that contains this sample.
   boolean rejects(double sample) {
     return mayReject() && Double.isFinite(sample) && isOutside(sample) && !isNoSignal(sample);
   }

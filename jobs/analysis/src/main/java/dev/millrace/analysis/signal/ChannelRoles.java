@@ -115,6 +115,8 @@ final class ChannelRoles {
         where(possible.and(i -> EcgProbe.looksLikeEcg(preview.samples(i), hertz(i))));
     List<Integer> numbered =
         where(fast.and(this::isMillivolts).and(i -> UNNAMED.matcher(normalizedName(i)).matches()));
+    // `numbered` holds the candidates for rule 3. Warn if rule 2 has chosen any other channel,
+    // because then only its shape suggests that it is an ECG.
     if (!numbered.containsAll(ecgShapedChannels)) {
       warnings.accept(
           "beats were searched in %s, whose waves look like an ECG: the template can name another lead"
@@ -123,6 +125,9 @@ final class ChannelRoles {
     return ecgShapedChannels.isEmpty() ? numbered.stream().limit(1).toList() : ecgShapedChannels;
   }
 
+  /// Handles a recording in which no lead was found. That is an error if the template explicitly
+  /// asks for a lead or a method. Otherwise it only warns, and only if the recording has a fast
+  /// channel, and a channel whose unit or name would suit an ECG.
   private void reportNoLead(String file, Consumer<String> warnings) {
     if (template.lead().isPresent() || template.method().isPresent()) {
       throw new UnreadableTableException(
@@ -173,6 +178,7 @@ final class ChannelRoles {
     return votes >= 0;
   }
 
+  /// Whether a channel is in millivolts, or is uncalibrated (`ADC_UNIT`) and so might be.
   private boolean isMillivolts(int channel) {
     String unit = channels.get(channel).unit();
     return unit.equalsIgnoreCase("mV") || unit.equals(Channel.ADC_UNIT);

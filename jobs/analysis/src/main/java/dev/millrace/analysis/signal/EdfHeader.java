@@ -14,13 +14,23 @@ import java.util.regex.Pattern;
 
 /// The header of an EDF, EDF+, BDF or BDF+ file. The field that identifies the patient is not read.
 ///
-/// The header consists of these text fields, each shown with its length in bytes:
+/// EDF (European Data Format) stores medical signals in *data records*, each of which holds the
+/// samples of all signals for a fixed time. The header consists of text fields. It has a fixed part
+/// of 256 bytes, followed by a signal part of 256 bytes for each signal. In the signal part, each
+/// field is stored for all `n` signals before the next field begins.
 ///
 /// ```
-/// version 8, patient 80, recording 80, date 8, time 8, header bytes 8, reserved 44, records 8,
-/// seconds of a record 8, signals 4; then each of these fields for all signals: label 16,
-/// transducer 80, unit 8, physical minimum 8 and maximum 8, digital minimum 8 and maximum 8,
-/// filter 80, samples in a record 8, reserved 32
+/// Fixed part          Offset  Length    Signal part         Offset   Length per signal
+/// version                  0       8    label                    0   16
+/// patient                  8      80    transducer          16 * n   80
+/// recording               88      80    unit                96 * n    8
+/// start date             168       8    physical minimum   104 * n    8
+/// start time             176       8    physical maximum   112 * n    8
+/// header length          184       8    digital minimum    120 * n    8
+/// reserved, or EDF+D     192      44    digital maximum    128 * n    8
+/// number of records      236       8    filter             136 * n   80
+/// seconds per record     244       8    samples per record 216 * n    8
+/// number of signals      252       4    reserved           224 * n   32
 /// ```
 ///
 /// @param records the number of data records, or -1 if the recorder did not write it
@@ -38,7 +48,10 @@ record EdfHeader(
       Pattern.compile("(\\d\\d)\\D(\\d\\d)\\D(\\d\\d)(\\d\\d)\\D(\\d\\d)\\D(\\d\\d)");
   private static final Pattern YEAR = Pattern.compile("Startdate \\d\\d-\\w{3}-(\\d{4})");
 
-  /// The header of one signal. A range bound that can't be parsed is NaN.
+  /// The header of one signal. Samples are stored as integers in the digital range, which maps
+  /// linearly to the physical range in `unit`. A range bound that can't be parsed is NaN.
+  ///
+  /// @param samples the number of this signal's samples in each data record
   record Signal(
       String label,
       String unit,
@@ -127,7 +140,8 @@ record EdfHeader(
   }
 
   /// Parses the start date and time. A two-digit year means 1985 to 2084. EDF+ repeats the date
-  /// with the full year, or has an X there if the date is unknown.
+  /// with the full year in the recording field, or has an X there if the date is unknown. After
+  /// 2084, the two-digit year is the literal text `yy`.
   private static Optional<LocalDateTime> start(String fixed) {
     Matcher start = START.matcher(fixed.substring(168, 184).replace("yy", "00"));
     if (!start.matches() || fixed.startsWith("Startdate X", 88)) {

@@ -41,6 +41,8 @@ final class EdfReader implements SignalReader {
         warnings.accept("the channel " + signal.label() + " was skipped: " + why);
       }
     }
+    // A continuous file takes its start time from its first record only. In a discontinuous file,
+    // skip any records that state no time.
     long recordsToSearch =
         Math.min(annotations.records(), header.discontinuous() ? Long.MAX_VALUE : 1);
     for (long record = 0; record < recordsToSearch && Double.isNaN(firstOnset); record++) {
@@ -95,6 +97,7 @@ final class EdfReader implements SignalReader {
 
   @Override
   public void read(Frames frames) throws IOException {
+    // If the header gives no number of records, derive it from the size of the file.
     long expected =
         header.records() > 0
             ? header.records()

@@ -10,7 +10,10 @@ final class FlacBits {
   private static final int[] CRC = IntStream.range(0, 256).map(FlacBits::crcOf).toArray();
 
   private final ByteInput bytes;
+
+  /// The bytes that were read last. Only the lowest `heldBits` bits haven't been returned yet.
   private long held;
+
   private int heldBits;
   private int crc;
 
@@ -34,6 +37,7 @@ final class FlacBits {
     return (int) ((held >> heldBits) & ((1L << count) - 1));
   }
 
+  /// The next `count` bits as a two's complement number. The two shifts extend its sign.
   int signed(int count) throws DataFormatException {
     return (unsigned(count) << (Integer.SIZE - count)) >> (Integer.SIZE - count);
   }

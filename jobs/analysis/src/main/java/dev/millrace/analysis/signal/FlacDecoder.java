@@ -32,6 +32,8 @@ final class FlacDecoder {
   private static final int FIXED = 8;
   private static final int LINEAR = 31;
 
+  /// The weights of the predictors that the format defines, indexed by *order*, the number of
+  /// preceding samples used. The nearest sample comes first: `{2, -1}` is `2 * s[i-1] - s[i-2]`.
   private static final int[][] FIXED_PREDICTORS = {{}, {1}, {2, -1}, {3, -3, 1}, {4, -6, 4, -1}};
 
   /// Limits memory use: a stream is rejected if its blocks have more than this many samples per
@@ -41,7 +43,10 @@ final class FlacDecoder {
   private final FlacBits in;
   private final int bits;
   private final int[][] block;
+
+  /// The number of samples per channel in the current block.
   private int length;
+
   private boolean damaged;
 
   /// @throws UnreadableTableException if the file does not begin as FLAC does
@@ -59,8 +64,9 @@ final class FlacDecoder {
       this.bits = in.unsigned(5) + 1;
       require(channels * maxBlockLength <= SAMPLES_PER_BUFFER_BYTE * bufferBytes);
       this.block = new int[channels][maxBlockLength];
+      // Skip the number of samples (36 bits) and their MD5 (16 bytes).
       in.unsigned(4);
-      in.skipBytes(20); // Skip the number of samples and their MD5.
+      in.skipBytes(20);
       // Skip the other metadata blocks. The top bit of a block's first byte marks the last one.
       while (!last) {
         last = in.unsigned(8) >= 0x80;
@@ -134,9 +140,11 @@ final class FlacDecoder {
           case 7 -> in.unsigned(16) + 1;
           default -> 1 << lengthCode;
         };
+    // Skip the sampling rate, which codes from 12 upward store in one or two extra bytes.
     in.skipBytes(rateCode < 12 ? 0 : rateCode == 12 ? 1 : 2);
     in.skipBytes(1); // Skip the header's CRC-8, because the frame's CRC-16 also covers the header.
     require(length > 0 && length <= block[0].length && assignment <= MID_SIDE);
+    // A code below `LEFT_SIDE` is the number of independently stored channels, minus one.
     require(block.length == (assignment < LEFT_SIDE ? assignment + 1 : 2));
     return assignment;
   }
@@ -187,7 +195,8 @@ final class FlacDecoder {
   }
 
   /// Reads the predictor's residuals. They are stored in partitions, each either Rice-coded or as
-  /// plain numbers.
+  /// plain numbers. A partition starts with its Rice parameter, in which all ones means plain
+  /// numbers. The first `order` samples have no residuals, because they are stored as they are.
   private void readResidual(int[] samples, int order) throws DataFormatException {
     int parameterBits = 4 + in.unsigned(2);
     int partitions = 1 << in.unsigned(4);

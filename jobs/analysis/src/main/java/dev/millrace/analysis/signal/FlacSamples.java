@@ -5,9 +5,10 @@ import dev.millrace.tables.Source;
 import dev.millrace.tables.UnreadableTableException;
 import java.util.List;
 
-/// Reads the samples of a FLAC-compressed WFDB signal file. Each signal is a channel of the FLAC
-/// stream, and the WFDB header's offset is measured in samples. The data is treated as ending at
-/// the first damaged block, so the constructor decodes the whole file once to count the samples.
+/// Reads the samples of a FLAC-compressed signal file in WFDB, PhysioNet's format for waveforms.
+/// Each signal is a channel of the FLAC stream. The offset in the WFDB header is the number of
+/// samples to skip at the start of each channel. The data is treated as ending at the first damaged
+/// block, so the constructor decodes the whole file once to count the samples.
 final class FlacSamples implements SampleInput {
   private final FlacDecoder decoder;
   private final int perFrame;
@@ -67,6 +68,7 @@ final class FlacSamples implements SampleInput {
   /// the second, and so on. Frames are unrelated to FLAC blocks, so a frame may span two blocks.
   private void readFrame() {
     for (int i = 0; i < perFrame; i++, positionInBlock++) {
+      // The position starts at the header's offset, so the first call may skip several blocks.
       while (positionInBlock >= blockLength) {
         positionInBlock -= blockLength;
         blockLength = decoder.nextBlock();

@@ -11,6 +11,10 @@ import java.nio.ByteOrder;
 
 /// Writes CSV rows of rounded numbers without allocating a string for each number, because one day
 /// of a single ECG lead has 31 million rows. Not thread-safe.
+///
+/// Each number is first *scaled* to an integer: 1.25 with three decimals becomes 1250. Its text
+/// then comes from a cache if it is small, as sample values are. If it is large, as times are, most
+/// of its text is copied from an earlier number. Otherwise it is formatted digit by digit.
 final class NumberRows {
   private static final int MAX_DECIMALS = 18;
 
@@ -72,7 +76,8 @@ final class NumberRows {
     return (int) Math.max(0, Math.ceil(-StrictMath.log10(resolution) - 1e-9) + 1);
   }
 
-  /// Returns the value rounded in the same way as [#cell] rounds it.
+  /// Returns the value rounded in the same way as [#cell] rounds it. Adding 0.0 turns a negative
+  /// zero into zero.
   static double round(double value, int decimals) {
     return fits(value, decimals)
         ? Math.rint(value * SCALES[decimals]) / SCALES[decimals] + 0.0
@@ -80,7 +85,7 @@ final class NumberRows {
   }
 
   /// If every value is a number between `min` and `max`, rounds them all in place and returns true.
-  /// Otherwise, returns false and changes nothing.
+  /// Otherwise, or if a scaled value would exceed 1e14, returns false and changes nothing.
   static boolean roundAll(double[] values, int count, int decimals, double min, double max) {
     if (decimals > MAX_DECIMALS) {
       return false;
@@ -125,6 +130,7 @@ final class NumberRows {
     length = 0;
   }
 
+  /// Whether the scaled value has at most 15 digits, which a `double` holds exactly. False for NaN.
   private static boolean fits(double value, int decimals) {
     return decimals <= MAX_DECIMALS && Math.abs(value) * SCALES[decimals] < 1e15;
   }
@@ -136,6 +142,8 @@ final class NumberRows {
       writeLargeNumber(scaled, decimals);
       return;
     }
+    // The key combines the value and its decimals. A cached length of 0 marks a slot that is
+    // unused, or whose text was longer than eight bytes.
     long key = scaled * (MAX_DECIMALS + 1) + decimals;
     int slot = (int) key & (CACHE_SLOTS - 1);
     int start = length;

@@ -17,6 +17,8 @@ final class PackedSamples implements SampleInput {
     this.bytes = bytes;
     this.format = format;
     long size = bytes.remaining();
+    // `SPLIT_TRIPLES` stores three samples in two 16-bit words, and `TRIPLES` three in four bytes.
+    // The complete samples of a partial group at the end of the file are counted too.
     this.count =
         switch (format) {
           case SPLIT_TRIPLES -> size / 2 * 3 / 2;
@@ -57,6 +59,7 @@ final class PackedSamples implements SampleInput {
     if (samplesLeftInGroup == 0) {
       readGroup();
     }
+    // Extract the lowest sample. Shifting it to the top and back extends its sign.
     int unused = Integer.SIZE - format.bits();
     int sample = (group << unused) >> unused;
     group >>= format.bits();

@@ -9,6 +9,8 @@ import java.util.List;
 /// value first changes, because sensors are often attached after the recording starts.
 final class Preview implements SignalReader.Frames {
   private static final double SECONDS = 30;
+
+  /// Reading stops at this time in the recording, even if some channels still lack samples.
   private static final double LONGEST_WAIT_SECONDS = 3600;
 
   /// The maximum number of samples to collect, across all channels.
@@ -18,6 +20,9 @@ final class Preview implements SignalReader.Frames {
   private int incompleteChannels;
   private double seconds;
 
+  /// One channel's samples. `samples` has length 0 for a channel that wasn't requested. `first` is
+  /// the channel's first value that isn't missing, and collecting starts when a value differs from
+  /// it.
   private static final class Sampled {
     final int perFrame;
     final double[] samples;
@@ -56,6 +61,7 @@ final class Preview implements SignalReader.Frames {
     return Arrays.copyOf(channels[channel].samples, channels[channel].count);
   }
 
+  /// Receives one frame, which holds `perFrame` samples of each channel, one channel after another.
   @Override
   public void frame(double frameSeconds, double[] values) {
     seconds = frameSeconds;

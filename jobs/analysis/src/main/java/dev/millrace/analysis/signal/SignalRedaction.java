@@ -16,12 +16,16 @@ import java.util.stream.LongStream;
 /// can be analysed on a PC outside the cluster. The analysis does not use those parts, and file
 /// sizes are unchanged.
 public final class SignalRedaction {
-  /// The offsets of the `patient` and `recording` fields in an EDF header.
+  /// In an EDF header, the `patient` field takes bytes 8 to 87, and the `recording` field takes
+  /// bytes 88 to 167.
   private static final int PATIENT_FROM = 8;
 
   private static final int RECORDING_FROM = 88;
   private static final int RECORDING_TO = 168;
+
+  /// How many bytes at the start of an annotation signal are examined for an `ONSET`.
   private static final int ONSET_BYTES = 64;
+
   private static final Pattern START_DATE = Pattern.compile("Startdate (?:X|\\d\\d-\\w{3}-\\d{4})");
 
   /// Matches the time at the start of an EDF+ annotation, such as `+12.5`, with the separator byte
@@ -107,6 +111,8 @@ public final class SignalRedaction {
             RECORDING_TO,
             ' ');
       }
+      // The header is followed by data records of equal size. Each holds samples of every signal in
+      // turn, and EDF+ stores its annotations as special signals.
       long step = header.recordBytes();
       if (step > 0) {
         // Start at the data record that contains `position`, or at the first one.

@@ -83,6 +83,8 @@ public final class Signals {
   private static void analyseChannels(
       String file, SignalReader reader, Template given, Output output, Findings findings)
       throws IOException {
+    // The template holds the analysis settings. If it lists no columns that identify a person,
+    // state explicitly that there are none, so that all samples belong to one person.
     Template template =
         given.person().isEmpty() ? given.withAnswer("person", Template.NONE) : given;
     var roles =

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// Presents the vital signs of an EDF or WFDB recording as a table, so that they can be analysed
 /// like those in a CSV file. A vital sign that is stored at a waveform's sampling rate only repeats
 /// its values, so the table keeps just the first value of each second. Not thread-safe.
+///
+/// The constructor reads the recording as *frames*, each of which holds the samples of all channels
+/// for a fixed period. [FrameRows] splits each frame into one row per sample time, and the rows are
+/// written to a scratch file as CSV. [#open] then reads that file back.
 final class VitalSignTable implements SignalReader.Frames, Rows.Opener {
   private final Output output;
   private final Findings findings;
@@ -32,6 +36,8 @@ final class VitalSignTable implements SignalReader.Frames, Rows.Opener {
     final Channel channel;
     final int decimals;
     final boolean hasWaveformRate;
+
+    /// The start of the second after the last value that was written.
     double nextValueSeconds;
 
     Sign(int index, ChannelRoles roles) {
@@ -41,6 +47,8 @@ final class VitalSignTable implements SignalReader.Frames, Rows.Opener {
       this.hasWaveformRate = roles.hertz(index) > ChannelRoles.FASTEST_TREND_HERTZ;
     }
 
+    /// Whether this channel has a value to write in the row at `seconds`. It must have a sample at
+    /// that time and, if it has a waveform's rate, no value yet in that second.
     boolean isDue(double seconds, double[] values) {
       return values[index] != FrameRows.NO_SAMPLE
           && (!hasWaveformRate || seconds >= nextValueSeconds);

@@ -39,9 +39,16 @@ final class Waveforms implements SignalReader.Frames {
   private final @Nullable NumberRows cleaned;
   private final CsvWriter rejects;
   private final ChannelProcessor[] processors;
+
+  /// The analyses of the arterial pressure waves, by channel index.
   private final Map<Integer, ArterialWave> pressures = new TreeMap<>();
+
+  /// Whether an out-of-range sample in some channel discards its whole row.
   private final boolean mayRejectRows;
+
+  /// The indexes of the channels that are ECG leads. They all have the same sampling rate.
   private final int[] leads;
+
   private final double leadHertz;
   private final @Nullable EcgAnalysis ecg;
 
@@ -165,6 +172,8 @@ final class Waveforms implements SignalReader.Frames {
     }
   }
 
+  /// Records that there are no frames from `nextFrameSeconds` to `toSeconds`. The ECG analysis
+  /// measures time by counting samples, so it is told how many it must skip to reach `toSeconds`.
   private void gap(double toSeconds) throws IOException {
     endBatch();
     for (ChannelProcessor processor : processors) {
@@ -194,6 +203,9 @@ final class Waveforms implements SignalReader.Frames {
     }
   }
 
+  /// Discards a row, which leaves a gap in each channel that has a sample in it.
+  ///
+  /// @param cause the index of the channel whose sample is out of range
   private void rejectRow(double seconds, double[] values, int cause) throws IOException {
     rejectRows(
         1,
@@ -235,6 +247,8 @@ final class Waveforms implements SignalReader.Frames {
     rowsInBatch = 0;
   }
 
+  /// Passes the batch's ECG samples to the analysis: in bulk if every lead has a valid sample in
+  /// every row, and otherwise row by row, leaving out the rows in which the leads have no sample.
   private void passLeads(EcgAnalysis analysis) throws IOException {
     double[][] columns = new double[leads.length][];
     boolean complete = true;

@@ -18,8 +18,13 @@ final class WfdbFile {
   private final SampleInput input;
   private final int missingSampleCode;
   private final boolean storesDifferences;
+
+  /// Each signal's previous sample, for the format that stores differences between samples.
   private final int[] previous;
+
+  /// The sum of each signal's samples so far. WFDB's checksum is the low 16 bits of the total.
   private final int[] checksums;
+
   private final long storedFrames;
   private long framesLeft;
   private int[] batch = new int[0];
@@ -63,6 +68,7 @@ final class WfdbFile {
   /// @param scratch a frame buffer that receives the skipped samples
   void begin(long frames, double[] scratch) {
     framesLeft = frames;
+    // All signals that aren't skipped have the same skew, so take it from any of them.
     int skew = 0;
     for (int i = 0; i < frameOffsets.length; i++) {
       skew = frameOffsets[i] < 0 ? skew : signals[i].skew();

@@ -37,8 +37,13 @@ final class WfdbReader implements SignalReader {
   private final Consumer<String> warnings;
   private final WfdbHeader header;
   private final Map<Key, Channel> channels = new LinkedHashMap<>();
+
+  /// The index of each channel's first sample within a frame.
   private final Map<Key, Integer> frameOffsets = new HashMap<>();
+
   private final Set<Key> channelsWithSamples = new HashSet<>();
+
+  /// The number of samples in a frame. A channel with a higher rate has several in each frame.
   private int frameSamples;
 
   /// @throws UnreadableTableException if a header is missing or wrong
@@ -212,6 +217,7 @@ final class WfdbReader implements SignalReader {
         byFile.computeIfAbsent(signals.get(i).file(), _ -> new ArrayList<>()).add(i);
       }
     }
+    // The buffer is divided among the readers: one for each combination of file and skew.
     long passes = signals.stream().map(one -> one.file() + " " + one.skew()).distinct().count();
     List<WfdbFile> files = new ArrayList<>();
     byFile.forEach((name, indexes) -> {

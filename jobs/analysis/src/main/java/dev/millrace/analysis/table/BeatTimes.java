@@ -26,6 +26,7 @@ final class BeatTimes implements Algorithm {
   @Override
   public void add(Observation observation) throws IOException {
     double seconds = timeline.seconds(observation.micros());
+    // The interval is in milliseconds. For the first row it is NaN, which means "no interval".
     analysis.add(1000 * (seconds - lastSeconds));
     lastSeconds = seconds;
   }

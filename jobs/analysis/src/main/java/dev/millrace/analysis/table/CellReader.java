@@ -54,7 +54,11 @@ final class CellReader {
   private final Cells.State outOfRangeState;
   private final Cells.State unparsedTextState;
   private final String unit;
+
+  /// Whether stray values in the other temperature unit are converted. That applies to a
+  /// temperature column, unless its `outside` setting says what to do with impossible values.
   private final boolean temperature;
+
   private final boolean oxygen;
   private final OxygenUnit oxygenUnit;
 
@@ -181,6 +185,8 @@ final class CellReader {
         parameter.isEmpty() || numeric
             ? Double.NaN
             : News2Codes.of(parameter.get(), text, field.use() == Field.Use.YES_OR_NO, oxygenUnit);
+    // A text that is a code for "missing" counts as one only in a numeric or NEWS2 column, and only
+    // if it has no meaning in NEWS2. Any other text column keeps it as text.
     if (text.isEmpty()
         || ((numeric || parameter.isPresent())
             && Double.isNaN(meaning)

@@ -87,6 +87,7 @@ final class CleanedTable {
       at = times.write(rows.micros(row), text, at);
       System.arraycopy(prefix, 0, text, at, prefix.length);
       at += prefix.length - 1;
+      // The block has a `column` for only some of the table's fields. The others stay empty.
       for (int field = 0, column = 0; field < columnFields; field++) {
         text[at++] = ',';
         if (column < rows.width() && rows.field(column) == field) {
@@ -94,6 +95,7 @@ final class CleanedTable {
         }
       }
       text[at++] = '\n';
+      // Flush the buffer if another row might not fit, and after the last row.
       if (at + longest > text.length || row + 1 == count) {
         out.write(text, 0, at);
         at = 0;
@@ -102,7 +104,8 @@ final class CleanedTable {
   }
 
   /// Writes a scaled value from [EvenRows] as a decimal without trailing zeros, and returns the
-  /// index after its last character.
+  /// index after its last character. The value is a positive number of thousandths, so 36500 is
+  /// written as `36.5`.
   private static int writeNumber(int scaled, byte[] text, int from) {
     int integerPart = scaled / EvenRows.SCALE;
     int end = from + 1;
@@ -122,8 +125,9 @@ final class CleanedTable {
     return end;
   }
 
-  /// Writes one row. Its cells are ordered with the item's cells first, followed by those of the
-  /// columns in order.
+  /// Writes one row. In `row.cells()`, the item's cells come first, followed by the cells of the
+  /// ordinary columns in field order. A field without a cell is left empty, and several numbers in
+  /// one field are joined with `;`.
   private void write(CsvWriter csv, Reading row) throws IOException {
     for (String label : row.labels()) {
       csv.text(label);

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// Finds where a recording's clock was set back, so that sorting by time doesn't mix the rows from
 /// before and after the change. Not thread-safe.
 ///
-/// For example, a series has one row per minute up to 02:59, and then continues from 02:00. The
-/// first 32 rows after this step are compared with the rows that came earlier in the file:
+/// Each *series* (the rows of one person or channel) is examined separately. For example, a series
+/// has one row per minute up to 02:59, and then continues from 02:00. The first 32 rows after this
+/// step, called the *probes*, are compared with the rows that came earlier in the file:
 ///
 /// - If no earlier rows cover those times, parts of the file are merely out of order.
 /// - If earlier rows have the same times and values, two exports overlap.
@@ -186,7 +187,8 @@ final class ClockSteps {
   /// @return whether there were any
   boolean detectClockChanges(ExternalSort rows, RowChangeLog changeLog, TimeWriter clock)
       throws IOException {
-    // Ignore series whose rows are unordered, since those have short increasing runs by chance.
+    // Ignore series whose rows are unordered, since those have short increasing runs by chance. A
+    // series counts as unordered if more than one in ten of its rows steps back.
     states
         .values()
         .removeIf(state -> state.steps.isEmpty() || state.stepsBack * 2 * MIN_RUN > state.rows);
@@ -205,6 +207,9 @@ final class ClockSteps {
         }
       }
     });
+    // Apply the rules in the class comment. Drop the steps that are parts out of order or overlaps.
+    // Then, except in a waveform, warn about and drop those whose rows fall between earlier ones.
+    // The remaining steps are real clock changes.
     steps.removeIf(step -> !step.hasNewValues());
     for (Step step : steps) {
       if (!hasWaveforms && !step.repeatsTimes()) {

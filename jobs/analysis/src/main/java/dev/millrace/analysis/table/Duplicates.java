@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Depending on the template, a conflict is either reported and set aside, or fails the recording.
 final class Duplicates implements ExternalSort.Sink {
+  /// The number of different texts to remember for one key. Once that many have been seen, further
+  /// rows with that key are kept without being checked for duplicates.
   private static final int MAX_TEXTS = 1000;
 
   private final String file;
@@ -41,7 +43,12 @@ final class Duplicates implements ExternalSort.Sink {
   private final RowChangeLog changeLog;
   private final boolean conflictFails;
   private final ExternalSort.Sink downstream;
+
+  /// The fields that hold row numbers, which differ even between duplicate rows.
   private final Set<Integer> notCompared = new HashSet<>();
+
+  // The state of the current key: the cells kept so far, the line on which each text first
+  // appeared, and the first row.
   private final Map<Integer, Cell> keptCellsByField = new HashMap<>();
   private final Map<String, Long> lineOfText = new HashMap<>();
   private @Nullable Reading firstRowOfKey;
@@ -82,9 +89,10 @@ final class Duplicates implements ExternalSort.Sink {
       if (notCompared.contains(cell.field())) {
         continue;
       }
-      // A cell adds something if its field has no cell yet, or has only an unusable one. It is a
-      // conflict if it differs from a usable value, unless it is just missing. The first row may
-      // have several numbers in one field, and matching any of them is enough.
+      // A cell adds something if its field has no cell yet, or if the cell is usable (`kept()`) and
+      // the earlier one isn't. It is a conflict if it differs from a usable value, unless it is
+      // just missing. The first row may have several numbers in one field, and a cell that matches
+      // any of them isn't a conflict.
       if (before == null || (cell.state().kept() && !before.state().kept())) {
         added.add(cell);
       } else if (cell.state() != State.MISSING
@@ -111,6 +119,8 @@ final class Duplicates implements ExternalSort.Sink {
         new Reading(row.series(), row.stretch(), row.micros(), row.line(), Cells.of(added)));
   }
 
+  /// Passes on a block of evenly spaced rows unchecked. The sort guarantees that no other row of
+  /// the same person has the same time as one of them.
   @Override
   public void addFollowing(Reading head, EvenRows rows) throws IOException {
     downstream.addFollowing(head, rows);

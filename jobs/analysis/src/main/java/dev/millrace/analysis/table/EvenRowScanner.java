@@ -41,7 +41,11 @@ final class EvenRowScanner {
   private final @Nullable String[] constants;
 
   private char separator;
+
+  /// The numbers read so far, row by row, multiplied by `EvenRows.SCALE`. The first `size` elements
+  /// are in use.
   private int[] values = new int[256];
+
   private int size;
 
   // A cache for ISO 8601 times: the text of the latest minute without its seconds, and the stamp at
@@ -49,6 +53,8 @@ final class EvenRowScanner {
   // parsed.
   private @Nullable String minutePrefix;
   private long minuteStamp;
+
+  /// The time of the row that was read last.
   private long stamp;
 
   EvenRowScanner(
@@ -63,6 +69,8 @@ final class EvenRowScanner {
   /// Returns the block of evenly spaced rows that follows the row at `index`, with times relative
   /// to that row, or null if there are too few. The last evenly spaced row is left out of the
   /// block, because the row after it may be its duplicate.
+  ///
+  /// @param first the row at `index`, parsed and validated
   @Nullable EvenRows scan(List<Table.Row> rows, int index, RowReader.Valid first) {
     if (!learnRowPattern(rows.get(index), first.cells())) {
       return null;
@@ -77,6 +85,8 @@ final class EvenRowScanner {
           || !read(row.line().text())) {
         break;
       }
+      // The first interval sets the step, and every later row must be exactly one step further. An
+      // odd step would mean that only one of the two times has a UTC offset.
       step = count == 0 ? stamp - first.stamp() : step;
       if (step <= 0 || step % 2 != 0 || stamp != first.stamp() + (count + 1) * step) {
         break;
@@ -104,6 +114,8 @@ final class EvenRowScanner {
         || line.text().indexOf('\uFFFD') >= 0) {
       return false;
     }
+    // `cells` has the row's parsed values in column order, but not one for every column. Match them
+    // to the columns, with `next` as the first cell that hasn't been matched yet.
     int next = 0;
     for (int column = 0; column < readers.length; column++) {
       CellReader reader = readers[column];
@@ -134,11 +146,13 @@ final class EvenRowScanner {
       } else {
         at = reader == null ? readTime(text, at) : readNumber(text, at, reader);
       }
+      // A cell must be followed by the separator, and only the last one may end the line.
       if (at < 0
           || (at < text.length() ? text.charAt(at) != separator : column + 1 < readers.length)) {
         return false;
       }
     }
+    // The loop also skips one position after the last cell, although no separator is there.
     return at == text.length() + 1;
   }
 
@@ -192,6 +206,7 @@ final class EvenRowScanner {
     return end;
   }
 
+  /// Returns the seconds (0 to 59) in the two characters before `end`, or -1 if they are invalid.
   private static int seconds(String text, int end) {
     char tens = text.charAt(end - 2);
     char ones = text.charAt(end - 1);

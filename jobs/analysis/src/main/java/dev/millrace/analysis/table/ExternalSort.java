@@ -132,6 +132,8 @@ final class ExternalSort {
     // would have to copy them.
     boolean inOrder =
         batch.isEmpty() && !runs.isEmpty() && order.compare(runs.getLast().head(), reading) <= 0;
+    // After a long ordered stretch, expect another one, and start a new run with this row. After a
+    // short one, the input is probably unordered, so the row goes into `batch` to be sorted.
     if (!inOrder && rowsInOrder >= MIN_ORDERED_ROWS) {
       mergeFullLevels();
       runs.add(new Run(0));
@@ -163,7 +165,10 @@ final class ExternalSort {
   }
 
   /// Emits the head of a run, and returns whether the run has more readings. The head's block of
-  /// following rows is emitted with it, unless the head of another run falls among them.
+  /// following rows is emitted with it, unless the head of another run falls among them. A run's
+  /// *head* is its next reading to be merged.
+  ///
+  /// @param other the run with the smallest head among the other runs, or null if none is left
   private static boolean emitHead(Run run, @Nullable Run other, Sink sink) throws IOException {
     Reading head = run.head();
     EvenRows rows = head.following();
@@ -180,6 +185,8 @@ final class ExternalSort {
     return run.advance();
   }
 
+  /// Sorts the batch and writes it out. It extends the last run if it fits after that run's last
+  /// reading, and starts a new run otherwise.
   private void spill() throws IOException {
     batch.sort(order);
     Reading last = runs.isEmpty() ? null : runs.getLast().last;
@@ -194,6 +201,8 @@ final class ExternalSort {
     batchBytes = 0;
   }
 
+  /// While the last `FAN_IN` runs all have the same level, merges them into one. Levels never
+  /// increase along `runs`, so it is enough to compare the first and the last of those runs.
   private void mergeFullLevels() throws IOException {
     while (runs.size() >= FAN_IN && runs.get(runs.size() - FAN_IN).level == runs.getLast().level) {
       Run merged = new Run(runs.getLast().level + 1);

@@ -37,8 +37,9 @@ final class RejectedRowInspector {
     this.fields = fields;
   }
 
-  /// Adds a rejected row. Only the interpretations that yield the most plausible values are
-  /// considered.
+  /// Adds a rejected row. Only the interpretations with the largest number of plausible values are
+  /// considered. If one of them has abnormal values, the row is counted for that interpretation's
+  /// person. For each person, the line number and values of the first such row are kept.
   void add(long line, List<Guess> guesses) {
     long maxPlausible = guesses.stream().mapToLong(this::countPlausibleValues).max().orElse(0);
     for (Guess guess : guesses) {

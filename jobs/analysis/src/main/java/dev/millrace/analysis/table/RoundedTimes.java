@@ -45,7 +45,10 @@ final class RoundedTimes implements ExternalSort.Sink {
 
   private static final class Entry {
     final Reading row;
+
+    /// The line number of the earlier row that this one equals, if there is one.
     long equalLine;
+
     Verdict verdict = Verdict.SAMPLE;
 
     Entry(Reading row) {
@@ -57,11 +60,19 @@ final class RoundedTimes implements ExternalSort.Sink {
   private final boolean steadyRate;
   private final Duplicates duplicates;
   private final List<Entry> rowsOfTimestamp = new ArrayList<>();
+
+  /// The rows of earlier timestamps that haven't been emitted. They are emitted in order, so they
+  /// all wait until the held-back rows among them have been decided.
   private final List<Entry> waiting = new ArrayList<>();
+
+  /// The held-back rows. Each counts as a sample unless the surplus shows that it is a duplicate.
   private final Deque<Entry> possibleDuplicates = new ArrayDeque<>();
+
   private long waitingBytes;
   private long stepMicros;
   private double surplus;
+
+  /// The number of consecutive timestamps after which the surplus was at least one.
   private int ties;
 
   /// @param steadyRate whether the sampling rate is steady. If not, only rows from a different part
@@ -76,6 +87,9 @@ final class RoundedTimes implements ExternalSort.Sink {
   @Override
   public void add(Reading row) throws IOException {
     if (!rowsOfTimestamp.isEmpty()) {
+      // Start afresh if the labels change or the clock was set back (a new `stretch`), or if one
+      // timestamp has too many rows to hold. A new timestamp ends the previous one. No samples are
+      // expected during a gap, so the last regular step is used in place of the gap's length.
       Reading last = rowsOfTimestamp.getLast().row;
       if (!last.labels().equals(row.labels()) || last.stretch() != row.stretch()) {
         finish();
@@ -106,6 +120,7 @@ final class RoundedTimes implements ExternalSort.Sink {
   private void endTimestamp(long nextStepMicros) throws IOException {
     double expectedSamples = clock.samplesIn(stepMicros + nextStepMicros) / 2;
     stepMicros = nextStepMicros;
+    // If exactly one sample fits in the timestamp, its time hasn't been rounded.
     if (steadyRate && Math.abs(expectedSamples - 1) < 0.001) {
       rowsOfTimestamp.forEach(entry -> entry.verdict = Verdict.BY_KEY);
     } else {

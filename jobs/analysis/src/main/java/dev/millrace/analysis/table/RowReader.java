@@ -66,8 +66,13 @@ final class RowReader {
   private final Fields fields;
   private final TimeColumns time;
   private final TimeParser parser;
+
+  /// The indexes of the person and key columns.
   private final int[] labelColumns;
+
+  /// The indexes of the data columns: those without a role such as time or person.
   private final int[] columns;
+
   private final char decimalMark;
 
   /// Whether the time is in one column of its own, and evenly spaced texts in it always mean evenly
@@ -78,6 +83,8 @@ final class RowReader {
   /// `120/80` has several fields.
   private final CellReader[][] columnReaders;
 
+  // In a table with one row per measurement, an item is a measurement's name and unit as written.
+  // These maps give each item's readers and the name of its channel.
   private final Map<Header.Item, CellReader[]> itemReaders = new HashMap<>();
   private final Map<Header.Item, String> channels = new HashMap<>();
 
@@ -153,6 +160,8 @@ final class RowReader {
     return outcomes;
   }
 
+  /// Creates the fast path's scanner. It gets a reader for each data column that has exactly one
+  /// field, and null for every other column.
   private EvenRowScanner scanner() {
     @Nullable CellReader[] readers = new CellReader[header.names().size()];
     for (int i = 0; i < columns.length; i++) {
@@ -235,6 +244,8 @@ final class RowReader {
     int surplus = written.size() - header.names().size();
     int last = surplus == 0 ? 0 : Math.min(written.size(), header.names().size());
     List<RejectedRowInspector.Guess> guesses = new ArrayList<>();
+    // Try the positions from the end of the row backwards. In a long row, skip some, so that at
+    // most `MAX_GUESSES` are tried.
     for (int mismatchPosition = last;
         mismatchPosition >= 0;
         mismatchPosition -= 1 + last / MAX_GUESSES) {

@@ -214,6 +214,8 @@ public final class TableAnalysis {
         lastLine += count;
         evenSteps += count;
         evenMicros += count * following.stepMicros();
+        // Advance the time reader to the block's last row. A stamp counts 2 per microsecond (see
+        // `accept`).
         var _ =
             timeReader.read(
                 rows.first().stamp() + 2L * count * following.stepMicros(),
@@ -295,6 +297,8 @@ public final class TableAnalysis {
                 new UnreadableTableException(
                     file, "it has no row after the header", "export it again"));
       }
+      // Log each column that has rules, such as limits, although the template doesn't list its
+      // name. The user can then see that the column was recognized by the words in its name.
       for (Field field : layout.fields().all()) {
         if (field.hasRules() && !field.listed()) {
           changeLog.logChange(
@@ -352,6 +356,8 @@ public final class TableAnalysis {
       var duplicates =
           new Duplicates(
               layout, timeReader.writer(), changeLog, conflict == Template.Conflict.FAIL, kept);
+      // If rows carry their own times and several samples share one, two equal rows may be either a
+      // duplicate or two real samples. `RoundedTimes` tells which from the sampling rate.
       if (samplesShareTimestamps() && timing.clock().basis() == RowClock.Basis.TIMES) {
         var rounded =
             new RoundedTimes(

@@ -38,14 +38,23 @@ final class WaveTable implements Algorithm {
   private final List<ChartWriter> charts;
   private final @Nullable EcgAnalysis ecg;
 
-  /// Maps each field to its position among the waveforms, where the leads come first, or to -1.
+  /// Maps each field (a column of the table) to its index in `columns`, `counters` and `values`,
+  /// where the ECG leads come first. It is -1 for a field that isn't a waveform.
   private final int[] positions;
 
+  // The current row's value for each waveform, and a copy of those for the ECG leads.
   private final double[] values;
   private final double[] leads;
+
   private @Nullable Observation last;
+
+  /// The number of samples so far, including the missing ones in gaps.
   private long samples;
+
+  /// How many rows have the latest timestamp. Rounded timestamps can be shared by several rows.
   private long rowsAtLastTimestamp;
+
+  /// The last step between two timestamps that was not a gap.
   private long stepMicros;
 
   /// Prepares a counter and a chart for each waveform column, and the ECG analysis if there are
@@ -136,9 +145,11 @@ final class WaveTable implements Algorithm {
     }
   }
 
-  /// Handles the step of `micros` from one timestamp to the next. If it is a gap, the samples that
-  /// would have fitted in it, less the rows that the earlier timestamp had, are skipped as missing.
-  /// A single NaN marks the gap in each chart.
+  /// Handles the step of `micros` from one timestamp to the next. If it is a gap, the missing
+  /// samples are skipped, and a single NaN marks the gap in each chart.
+  ///
+  /// For example, at 100 samples per second, a step of one second should have 100 samples. If only
+  /// one row had the earlier timestamp, 99 are missing.
   private void fillGap(long micros) throws IOException {
     if (!sampling.isGap(micros, stepMicros, rowsAtLastTimestamp)) {
       stepMicros = micros > 0 ? micros : stepMicros;

@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The built-in analysis templates. A [Template] specifies how a recording is read, checked and
-/// analysed. All of these include the rules for the usual vital signs.
+/// analysed. All of these include the rules for the usual vital signs. Most differ from [#STANDARD]
+/// in their *limits*, the bounds of each sign's normal range.
 public final class BuiltIn {
   /// The default template, which chooses the algorithm according to the recording's contents.
   public static final Template STANDARD = TemplateJson.parse(resource("standard.json"));
@@ -62,8 +63,9 @@ public final class BuiltIn {
     return findByName(nameOrJson).orElseGet(() -> TemplateJson.parse(nameOrJson));
   }
 
-  /// Returns the heading of a column in a result. It includes the unit if a reader would otherwise
-  /// assume a different one.
+  /// Returns the heading of a column in a result. The unit is appended in brackets, unless the
+  /// standard template uses the same unit for this column, or the name already ends with it. A
+  /// non-numeric input to the NEWS2 early warning score never gets a unit.
   public static String heading(Column column) {
     if (!column.numeric() && column.news2().isPresent()) {
       return column.name();
@@ -109,7 +111,7 @@ public final class BuiltIn {
   }
 
   /// Returns the standard template with the limits for one age group of children. Mean blood
-  /// pressures have no limits.
+  /// pressures have no limits, and the NEWS2 early warning score is turned off.
   private static Template ofChild(
       String name, Range pulse, Range respiration, Range systolic, double highDiastolic) {
     List<Column> columns =

@@ -94,7 +94,7 @@ public record Column(
 
   /// Returns these rules under another name and unit.
   ///
-  /// @param convert turns a limit into the other unit
+  /// @param convert converts `min`, `max`, `low` and `high` to the other unit
   public Column withNameAndUnit(
       String otherName, Optional<String> otherUnit, UnaryOperator<Double> convert) {
     return new Column(
@@ -169,6 +169,7 @@ public record Column(
         news2);
   }
 
+  /// Whether the column has a normal range. *Limits* means `low` and `high`, not `min` and `max`.
   public boolean hasLimits() {
     return low.isPresent() || high.isPresent();
   }

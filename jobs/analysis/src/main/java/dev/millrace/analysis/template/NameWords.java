@@ -59,6 +59,9 @@ public record NameWords(Set<Term> terms, boolean understood) {
   private static final int MAX_CHARS = 200;
   private static final int LONGEST_WORD = 16;
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]+");
+
+  /// Matches the position between the words of `heartRate` or `HRMean`. A capital that is followed
+  /// by `2` doesn't start a word, so that `SpO2` stays whole.
   private static final Pattern CAMEL_CASE_BOUNDARY =
       Pattern.compile("(?<=[\\p{Ll}\\d])(?=\\p{Lu}(?!2))|(?<=\\p{Lu})(?=\\p{Lu}\\p{Ll})");
 
@@ -104,6 +107,7 @@ public record NameWords(Set<Term> terms, boolean understood) {
             "(?i)^(?:beat[ _-]?to[ _-]?beat|b2b)(?=[ _(\\[-]*(?:m?s[)\\]]?)?$)", "bbi ");
     Set<Term> terms = EnumSet.noneOf(Term.class);
     boolean allRecognized = true;
+    // Try each run of letters and digits as a whole. If that fails, try its camel-case parts.
     for (Matcher word = WORD.matcher(text); word.find(); ) {
       if (!segment(word.group(), terms)) {
         for (String part : CAMEL_CASE_BOUNDARY.split(word.group(), -1)) {

@@ -43,6 +43,8 @@ public final class OptionalSigns {
   /// @param mostlyBetween tests whether most of the file's values are in a range
   public static Optional<Column> inOtherUnit(
       Column sign, Optional<String> unit, BiPredicate<Double, Double> mostlyBetween) {
+    // Among this sign's alternative units, find the one that the file declares. If it declares
+    // none, guess from its values. Then convert each limit, and round it to one decimal place.
     return OTHER_UNITS.stream()
         .filter(
             other -> other.sign.equals(sign.name()) && sign.unit().equals(Optional.of(other.usual)))

@@ -77,6 +77,9 @@ public enum OxygenUnit {
   }
 
   /// Whether an amount is a plausible measurement. Other amounts are treated as device error codes.
+  /// A flow, or an amount without a unit, may be 0 to 100 after conversion. A concentration must be
+  /// 0, or above 15% and at most 100%. The same applies to a pressure, except that it may convert
+  /// to as much as 110%.
   public boolean isPossible(double amount) {
     double converted = convert(amount);
     if (isFlow() || this == UNKNOWN) {

@@ -79,6 +79,7 @@ public record Template(
   /// Selects and configures the computation.
   ///
   /// @param name the method; if absent, it is chosen according to the recording
+  /// @param windowSeconds the length of the time windows over which statistics are computed
   /// @param lead the ECG lead to analyse
   /// @param gapSeconds the longest time between two values that doesn't count as a gap
   /// @param leastEpisodeSeconds how long values must be abnormal to be listed as an episode

@@ -68,6 +68,7 @@ public final class TemplateJson {
   static Template withSetting(Template template, String setting, String value) {
     Map<String, Object> fields = RecordJson.fields(template);
     String[] path = setting.split("\\.", 2);
+    // These three settings are lists, so the value becomes a list with one element.
     Object written = setting.matches("person|missing|duplicates\\.key") ? List.of(value) : value;
     if (path.length == 1) {
       fields.put(setting, written);
@@ -90,6 +91,8 @@ public final class TemplateJson {
   /// `sign` is `none`, the file's column is read as a plain number.
   private static List<Column> withMeaning(Template template, String name, String sign) {
     String normalizedName = Column.normalizeName(name);
+    // The sign's column is either in the template, or is one of the optional signs, such as EtCO2.
+    // An optional sign's column is `added`, unless the template already has one for that sign.
     Optional<Column> found =
         template.findByNameOrAlias(sign).or(() -> OptionalSigns.findByName(sign));
     Optional<String> targetColumnName =
@@ -148,6 +151,8 @@ public final class TemplateJson {
     template.dialect().ifPresent(TemplateJson::validate);
     template.clock().ifPresent(TemplateJson::validate);
     template.algorithm().ifPresent(TemplateJson::validate);
+    // Check the settings that apply only to some files. The script and its environment can't be set
+    // per file. Any other setting is validated by applying it, which throws if it is invalid.
     for (FileAnswer answer : template.files().orElse(List.of())) {
       require(
           !answer.setting().matches("algorithm\\.(?:script|environment)"),

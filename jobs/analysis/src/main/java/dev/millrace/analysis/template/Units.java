@@ -19,6 +19,11 @@ public final class Units {
           "l?/min|%|°[cf]|k|mmhg|kpa|cmh2o|hz|[mμ]?v|mg/dl|mmol/l|kg|lbs?|cm|ml|[mμn]?s|min|h|days|[hmsdy:./-]{5,}");
 
   private static final Pattern IGNORED = Pattern.compile("[\\[\\](){} ]");
+
+  /// Other spellings, each with its canonical form. They are tried in order, on lower-case text
+  /// without spaces or brackets. The pattern for `/min` matches `beats/min`, `min-1` and `bpm`, but
+  /// not a flow or dose such as `ml/min` or `mcg/kg/min`. The one for temperatures matches `degc`,
+  /// `oc` and `fahrenheit`, and its `$1` stands for the `c` or `f`.
   private static final List<Map.Entry<Pattern, String>> SPELLINGS =
       List.of(
           spelling("l/min|lpm", "l/min"),
@@ -35,6 +40,7 @@ public final class Units {
           spelling("min(?:ute)?s?", "min"),
           spelling("hours?|hrs", "h"),
           spelling("day", "days"));
+
   private static final Map<String, TimeFormat> OF_TIME =
       Map.of(
           "ns",
@@ -58,7 +64,8 @@ public final class Units {
 
   /// Matches a clock tick such as `s/256`, `1/256 s`, `0.1 s` or `10 ms`. A multiplier must be a
   /// power of ten, because in a heading like `4 ms` the number is more likely the sampling
-  /// interval.
+  /// interval. The group `times` is the multiplier. The groups `before` and `after` are a divisor
+  /// written before the unit (`1/256 s`) or after it (`s/256`).
   private static final Pattern TICK =
       Pattern.compile(
           "[x×*]? ?(?<times>10{0,6}|0[.,]0{0,6}1)? ?(?:/ ?(?<before>[1-9]\\d{0,8})(?:th)?)? ?(?<unit>\\p{L}+)(?: ?/ ?(?<after>[1-9]\\d{0,8}))?");

@@ -58,7 +58,8 @@ public final class Cells {
   private static final String[] NO_TEXTS = {};
   private static final int STATE_BITS = 4;
 
-  /// Holds, for each cell, its field and state, and then its number.
+  /// Holds two elements per cell. The first has the cell's state in its lowest `STATE_BITS` bits,
+  /// and its field above them. The second has the bits of the cell's number.
   private long[] slots;
 
   private String[] texts = NO_TEXTS;

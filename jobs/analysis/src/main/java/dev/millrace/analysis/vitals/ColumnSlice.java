@@ -1,8 +1,9 @@
 package dev.millrace.analysis.vitals;
 
 /// A reusable buffer that holds a range of rows from one column of an [EvenRows] block, as plain
-/// arrays for bulk processing. Call `selectRows` once for the range, and then `load` for each
-/// column. Not thread-safe.
+/// arrays for bulk processing. Such a block contains evenly spaced rows of a recording, with one
+/// column per vital sign. Call `selectRows` once for the range, and then `load` for each column.
+/// Not thread-safe.
 final class ColumnSlice {
   /// The time of each value on the charts' axis.
   final double[] seconds = new double[EvenRows.MAX_ROWS];
@@ -23,6 +24,10 @@ final class ColumnSlice {
     }
   }
 
+  /// Fills `values`, `min` and `max` from one column. The block stores its values as positive
+  /// integers, multiplied by `EvenRows.SCALE`.
+  ///
+  /// @param from the first row, which must be the same as in [#selectRows]
   void load(EvenRows rows, int from, int column) {
     int low = Integer.MAX_VALUE;
     int high = 0;

@@ -115,6 +115,8 @@ final class CombinedSigns {
   /// then, but for at most three times the previous step, so that a gap doesn't count.
   void advanceTo(long micros) {
     long step = moments++ == 0 ? 0 : Math.max(0, micros - lastMicros);
+    // There is nothing to update unless the lowest trigger may be reached, or a period is still
+    // open and may have to be ended.
     if (total >= TRIGGERS.getFirst().points || triggerDurationMicros[0] > 0) {
       extendTriggerDurations(stepMicros > 0 && step > 3 * stepMicros ? 3 * stepMicros : step);
     }
@@ -150,7 +152,7 @@ final class CombinedSigns {
   }
 
   /// Adds a range of rows. If none of them can reach a trigger, only the last two need to be
-  /// processed.
+  /// processed, because those determine the latest values and the time step.
   ///
   /// @param rise the most that these rows could add to the score: the sum of [#maxPointsIncrease]
   ///   over their columns
@@ -201,6 +203,8 @@ final class CombinedSigns {
   /// Sums the points. A parameter with several columns uses the worst of them.
   private int score() {
     int score = 0;
+    // A parameter's columns are adjacent in `scoredFields`. `most` is the highest points among the
+    // current parameter's columns, and is added to the score at the last of them.
     int most = 0;
     for (int i = 0; i < scoredFields.length; i++) {
       most = Math.max(most, freshPoints(scoredFields[i]));

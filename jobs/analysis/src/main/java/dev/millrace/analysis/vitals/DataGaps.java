@@ -8,7 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Finds the long periods in which one person's vital sign has no usable value, and the cells that
-/// have text in place of a value. Not thread-safe.
+/// have text in place of a value. Times are in microseconds. Not thread-safe.
+///
+/// At most one period is reported, and it comes from one of two sources:
+///
+/// - The longest *gap*, in which values were missing although the sign's usual interval called for
+///   them (see `addGap`).
+/// - Failing that, the longest *step*, which is the time between two consecutive values. This
+///   catches a sign that was monitored continuously at first, and measured only rarely later.
 final class DataGaps {
   private static final long MINUTE = 60_000_000;
   private static final long LONG_GAP = 10 * MINUTE;
@@ -48,7 +55,9 @@ final class DataGaps {
   /// Whether the sign may be measured only occasionally, as a cuff pressure or a temperature is.
   private final boolean intermittent;
 
+  /// Whether the sign has a normal range, with a lower limit, an upper limit or both.
   private final boolean hasLimits;
+
   private final boolean temperature;
 
   /// Gaps up to this length are not reported. It is the configured gap length if there is one, and
@@ -78,7 +87,8 @@ final class DataGaps {
             : tables.setting() == Template.Setting.DAILY_LIFE ? LONG_GAP_OF_DAILY_LIFE : 0;
   }
 
-  /// Notes a cell such as `LO` or `ASYSTOLE`.
+  /// Records a cell that reports a value beyond the device's scale or an alarm, such as `LO` or
+  /// `ASYSTOLE`.
   void addOffScaleText(long micros, String text) {
     if (offScaleTexts.size() < MAX_OFF_SCALE_TEXTS || offScaleTexts.containsKey(text)) {
       offScaleTexts.put(text, counted(Optional.ofNullable(offScaleTexts.get(text)), micros, text));
@@ -123,11 +133,12 @@ final class DataGaps {
     }
   }
 
-  /// Records a gap. Skipping one or two scheduled measurements is tolerated, unless a value in the
-  /// gap was dropped.
+  /// Records a gap if it lasts at least 10 minutes, or an hour for an intermittent sign whose
+  /// values are more than 2 minutes apart. The gap must also exceed 2.5 usual intervals, which
+  /// tolerates one or two skipped measurements. That tolerance doesn't apply if `dropped` is true.
   ///
   /// @param intervalMicros the usual interval between the sign's values
-  /// @param dropped whether a value in the gap was dropped
+  /// @param dropped whether the gap contains a value that was recorded, but discarded as invalid
   void addGap(long from, long to, long intervalMicros, boolean dropped) {
     long minGapMicros =
         intermittent && intervalMicros > 2 * MINUTE ? LONG_GAP_IF_INTERMITTENT : LONG_GAP;

@@ -10,6 +10,11 @@ import java.util.function.DoubleFunction;
 /// A vital sign that is computed from a waveform. It gets the same statistics as a column with the
 /// same values would, so that the outcome does not depend on the format of the recording. Not
 /// thread-safe.
+///
+/// The statistics come from a `SignSeries`, which normally reads one person's cells from the rows
+/// of a table. This class feeds it each value as a row with a single cell, at index 0. There is no
+/// person, so the name is empty, and the recording starts at time 0. The row number is always 0,
+/// which tells the series that there are no empty cells between the values.
 public final class DerivedSign {
   private final SignSeries series;
   private final Column column;
@@ -44,7 +49,8 @@ public final class DerivedSign {
     series.add(0, lastMicros, cells, 0);
   }
 
-  /// Returns the sign's statistics for a recording that ends at `seconds`.
+  /// Returns the sign's statistics for a recording that ends at `seconds`. They are detailed (the
+  /// `true` below), so they include the extremes and the full lists of episodes and gaps.
   public Report.Sign finish(double seconds) throws IOException {
     return series.finish(0, Math.max(lastMicros, Math.round(seconds * 1e6)), true);
   }

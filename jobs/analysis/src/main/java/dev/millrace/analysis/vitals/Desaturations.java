@@ -33,8 +33,12 @@ final class Desaturations {
   /// The three most recent consecutive peaks, newest first; 0 where there is none.
   private final double[] peaks = new double[3];
 
+  /// The lowest of `peaks`, rounded. It is 0, and so has no effect, until there are three peaks.
   private double lowestPeak;
+
+  /// The value of `seconds` when the newest peak was recorded.
   private long peakSecond;
+
   private boolean falling;
 
   /// The highest level reached in the current rise, or the lowest in the current fall.
@@ -46,7 +50,10 @@ final class Desaturations {
   private long recentMinSecond;
   private long recentMaxSecond;
 
+  /// The number of one-second samples since the start or the last `restart`.
   private long seconds;
+
+  /// The sum of the last `BASELINE_SECONDS` samples.
   private double sum;
 
   /// The time that has been added but not yet turned into one-second samples. It is negative if the
@@ -134,6 +141,9 @@ final class Desaturations {
     if (peaks[0] > 0 && seconds - peakSecond > BASELINE_SECONDS) {
       forgetPeaks();
     }
+    // The direction changes once all of the last 10 seconds are at least 4 points back from the
+    // turning level. For example, a rise to 97 ends after 10 seconds at 93 or less, and 97 is then
+    // recorded as a peak.
     if ((falling ? recentMin - turningLevel : turningLevel - recentMax)
         >= SWING_POINTS - TOLERANCE) {
       if (!falling) {

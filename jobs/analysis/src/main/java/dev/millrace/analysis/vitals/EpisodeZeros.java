@@ -27,8 +27,14 @@ final class EpisodeZeros {
 
   private long totalZeroMicros;
   private long zeroMicrosInRun;
+
+  /// The longest stretch of zeros in the current run.
   private Optional<Report.Stretch> longestOfRun = Optional.empty();
+
+  /// The longest stretch of zeros in the runs that reached `severity`.
   private Optional<Report.Stretch> worst = Optional.empty();
+
+  /// The highest severity that a run with zeros has reached, counting its zeros as abnormal.
   private Severity severity = Severity.MILD;
 
   EpisodeZeros(List<Threshold> thresholds, Timeline timeline) {
@@ -37,6 +43,8 @@ final class EpisodeZeros {
     this.addedMicros = new long[thresholds.size()];
   }
 
+  /// Adds a stretch of zeros to the current run. The recording's end is passed as `Long.MAX_VALUE`,
+  /// so the stretch is never marked as lasting until the end.
   void add(long fromMicros, long lengthMicros) {
     zeroMicrosInRun += lengthMicros;
     if (lengthMicros / 1e6 > seconds(longestOfRun)) {

@@ -53,7 +53,11 @@ final class Episodes {
 
   private final List<Report.Episode> worst = new ArrayList<>();
   private final EpisodeZeros zeros;
+
+  /// The number of episodes that were written to the results.
   private long episodes;
+
+  // The totals of all episodes that have ended, including those that were too short to be written.
   private long allValues;
   private long allMicros;
   private double allArea;
@@ -64,11 +68,13 @@ final class Episodes {
   /// readings.
   private long seenMicros;
 
+  /// Whether the current episode includes a spot check, whose duration is unknown.
   private boolean unknownLength;
 
   /// The number of values in the current episode, or 0 if no episode is in progress.
   private long count;
 
+  // The remaining fields describe the current episode.
   private long fromMicros;
   private long toMicros;
   private long episodeMicros;
@@ -188,6 +194,8 @@ final class Episodes {
   /// observed. Call this after the series has ended.
   Optional<Report.Zeros> finishZeros(long observedMicros) {
     zeros.endRun(seenMicros, beyondMicros);
+    // Suppose that the zeros were real readings, and test whether the total time beyond the limit,
+    // or beyond one of the thresholds, would then be long enough to need a review.
     double micros = (double) (allMicros + zeros.totalZeroMicros());
     boolean totalNeedsReview =
         Report.Episode.isLongEnoughInTotal(

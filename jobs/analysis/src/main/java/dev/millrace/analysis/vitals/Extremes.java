@@ -14,7 +14,11 @@ final class Extremes {
   private final double[] highs = new double[STEPS];
   private long stepMicros = 1_000_000;
   private long firstMicros;
+
+  /// The end of the current step, or `Long.MIN_VALUE` before the first value.
   private long endMicros = Long.MIN_VALUE;
+
+  /// The index of the current step in `lows` and `highs`.
   private int step;
 
   Extremes() {
@@ -40,6 +44,8 @@ final class Extremes {
     return micros < endMicros;
   }
 
+  /// Moves to the step that contains `micros`. While that time lies beyond the last step, each pair
+  /// of adjacent steps is merged into one of twice the length, which frees half of the steps.
   private void advanceTo(long micros) {
     firstMicros = endMicros == Long.MIN_VALUE ? micros : firstMicros;
     for (; (micros - firstMicros) / stepMicros >= STEPS; stepMicros *= 2) {
@@ -59,6 +65,7 @@ final class Extremes {
   }
 
   Sparkline sparkline(String sign) {
+    // A step without values still has a low of +infinity and a high of -infinity, and is left out.
     List<Integer> filled =
         IntStream.range(0, STEPS).filter(i -> lows[i] <= highs[i]).boxed().toList();
     return new Sparkline(

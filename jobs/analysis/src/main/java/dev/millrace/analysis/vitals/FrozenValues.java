@@ -7,6 +7,9 @@ import java.util.Optional;
 /// Finds the longest period in which none of a person's vital signs changes, as happens when a
 /// faulty device repeats its last values. The period must last at least two hours, not counting
 /// gaps. Not thread-safe.
+///
+/// A *field* is one vital sign, and the arrays are indexed by field. A *step* is the time between
+/// two successive values of a field.
 final class FrozenValues {
   private static final long MIN_MICROS = 2 * 3_600_000_000L;
 
@@ -32,6 +35,8 @@ final class FrozenValues {
   private long changes;
   private long repeats;
   private long lastChangeMicros;
+
+  // The start and end of the longest frozen period so far, whose length is `longestMicros`.
   private long fromMicros;
   private long toMicros;
 
@@ -43,6 +48,8 @@ final class FrozenValues {
     observedMicros = new long[fields];
   }
 
+  /// Adds one value. A new value, or a time before the last change, counts as a change and ends the
+  /// current period for all fields. A repeated value extends the period.
   void add(int field, long micros, double value) {
     if (!Double.isNaN(lastValues[field]) && micros > previousMicros[field]) {
       observe(field, micros);

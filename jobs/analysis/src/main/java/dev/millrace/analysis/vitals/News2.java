@@ -70,7 +70,8 @@ public final class News2 {
         : band(percent, 3, 84, 2, 86, 1, 88, 0);
   }
 
-  /// Returns the points for a value.
+  /// Returns the points for a value. For example, `band(value, 3, 9, 1, 12, 0)` gives 3 points
+  /// below 9, 1 point from 9 to 11, and 0 points from 12 upward.
   ///
   /// @param lowest the points for a value below the first band
   /// @param bands pairs of each band's first value and its points, in ascending order

@@ -27,6 +27,11 @@ import org.jspecify.annotations.Nullable;
 /// Calculates the NEWS2 early warning score for each round of observations, and writes `news2.csv`.
 /// Not thread-safe.
 ///
+/// NEWS2 gives 0 to 3 points to each of seven *parameters*: respiration rate, SpO2, supplemental
+/// oxygen, systolic pressure, pulse, consciousness and temperature. Their sum is the score, which
+/// exists only for a *complete* round, one with all seven. The column `atLeast` holds the sum of
+/// the points that are known, even for an incomplete round.
+///
 /// A round collects values for up to 15 minutes, or until a parameter repeats. Missing parameters
 /// are filled in from the preceding 15 minutes, because a monitor keeps running while a nurse
 /// enters the other values. A value that is already part of a complete score is not reused.
@@ -39,7 +44,10 @@ final class News2Table {
   private static final Parameter[] PARAMETERS = Parameter.values();
 
   private final List<Column> columns;
+
+  /// For each column, its position in the template. Columns that the template lacks come last.
   private final int[] templateOrder;
+
   private final boolean[] fahrenheit;
   private final List<OxygenUnit> oxygenUnits;
 
@@ -59,13 +67,21 @@ final class News2Table {
   private final Map<Parameter, Double> values = new EnumMap<>(Parameter.class);
 
   private final Map<Parameter, Long> valueMicros = new EnumMap<>(Parameter.class);
+
+  // The parameters measured in the current round (without those filled in), in the previous round,
+  // and in any finished round of the current person.
   private final Set<Parameter> roundParameters = EnumSet.noneOf(Parameter.class);
   private final Set<Parameter> lastRoundParameters = EnumSet.noneOf(Parameter.class);
   private final Set<Parameter> personParameters = EnumSet.noneOf(Parameter.class);
   private final Map<String, Report.Point> firstRedValues = new TreeMap<>();
   private String person = "";
+
+  // The times of the current round's first row, and of the latest row.
   private long roundMicros;
   private long lastMicros;
+
+  // The current person's totals: the numbers of complete and incomplete rounds, the highest
+  // complete score, and the highest `atLeast` with its time.
   private long complete;
   private long incomplete;
   private int highest;
@@ -119,6 +135,7 @@ final class News2Table {
     }
     Map<Parameter, Double> rowValues = parameters(observation.cells());
     long micros = observation.micros();
+    // End the round if time has gone backwards, its 15 minutes are over, or a parameter repeats.
     if (micros < lastMicros
         || micros - roundMicros > ROUND_MICROS
         || !Collections.disjoint(roundParameters, rowValues.keySet())) {
@@ -145,7 +162,8 @@ final class News2Table {
   }
 
   /// Returns the parameters in a row. If two columns provide the same parameter, the one that the
-  /// template lists first is used. Oxygen counts as given if any column says so.
+  /// template lists first is used. Oxygen counts as given if any column says so. Values that were
+  /// flagged as out of range are ignored.
   private Map<Parameter, Double> parameters(Cells cells) {
     Map<Parameter, Double> rowValues = new EnumMap<>(Parameter.class);
     Map<Parameter, Integer> chosen = new EnumMap<>(Parameter.class);

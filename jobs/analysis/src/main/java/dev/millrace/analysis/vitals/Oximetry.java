@@ -14,6 +14,8 @@ final class Oximetry {
   private static final double HOUR_MICROS = 3600e6;
 
   private final Desaturations desaturations = new Desaturations();
+
+  /// The time spent at each whole percentage of saturation, from 0 to 100.
   private final long[] microsAt = new long[101];
 
   /// The total time in which values are frequent enough to show a desaturation.

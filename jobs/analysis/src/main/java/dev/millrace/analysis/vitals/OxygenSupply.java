@@ -32,8 +32,14 @@ final class OxygenSupply {
   private Optional<Report.Quote> highestIfFractions = Optional.empty();
   private Optional<Report.Quote> highestFrom18To20 = Optional.empty();
   private boolean hasRoomAirReading;
+
+  /// Whether any reading is clearly a flow (rule 2).
   private boolean hasFlow;
+
+  /// Whether any *ambiguous* number (0.21 to 1, without a unit) is not 1, which excludes rule 3.
   private boolean hasAmbiguousBelowOne;
+
+  /// Whether any ambiguous number is not a multiple of 0.25 (rule 1).
   private boolean hasFraction;
 
   /// Adds one reading of the oxygen supply.

@@ -11,11 +11,14 @@ final class RepeatedSpotChecks {
   /// Nobody repeats a measurement by hand this quickly, so such values come from a monitor.
   private static final long MONITOR_MICROS = 30_000_000L;
 
-  /// The maximum number of repeats in one sitting. A sign that is measured more often in a row is
-  /// being monitored.
+  /// The maximum number of repeats in one sitting. A vital sign that is measured more often in a
+  /// row is being monitored.
   private static final int MAX_REPEATS = 4;
 
   private boolean isDiary;
+
+  /// The number of readings in the current sitting after its first one. Counting stops at
+  /// `MAX_REPEATS + 1`, which means that the series is being monitored until the next longer pause.
   private int repeats;
 
   /// Decides whether the series is a diary, based on the first intervals between its readings. An

@@ -24,9 +24,16 @@ final class RestingRate {
   private final double restingLevel;
   private final long allowedMicros;
   private final Timeline timeline;
+
+  /// The half hour of values that is being collected.
   private Span window = new Span();
+
+  /// The consecutive earlier windows whose means were above the resting level.
   private Span elevated = new Span();
+
   private Optional<Report.Episode> longest = Optional.empty();
+
+  /// When the latest value stops being current, or `Long.MAX_VALUE` before the first value.
   private long endMicros = Long.MAX_VALUE;
 
   /// Accumulates consecutive values, and the area between them and the resting level.
@@ -59,12 +66,14 @@ final class RestingRate {
   /// above 120 for 4 hours. A template with a higher limit than `daily-life`, such as one for
   /// children, raises these levels in proportion.
   static List<RestingRate> of(Column column, SignTables tables) {
+    // `news2` says which vital sign the column provides for the NEWS2 early warning score.
     boolean pulse = column.news2().equals(Optional.of(Column.Parameter.PULSE));
     if (tables.setting() != Template.Setting.DAILY_LIFE
         || column.high().isEmpty()
         || !(pulse || column.news2().equals(Optional.of(Column.Parameter.RESPIRATION)))) {
       return List.of();
     }
+    // 140 beats and 40 breaths per minute are the upper limits in the `daily-life` template.
     double scale = Math.max(1, column.high().get() / (pulse ? 140 : 40));
     return List.of(
         new RestingRate(scale * (pulse ? 100 : 24), 8, tables.timeline()),

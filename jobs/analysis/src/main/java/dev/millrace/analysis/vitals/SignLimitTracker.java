@@ -35,8 +35,13 @@ final class SignLimitTracker {
   private final RestingRate[] resting;
   private final @Nullable Oximetry oximetry;
   private long observedMicros;
+
+  /// The part of `observedMicros` that follows spot checks.
   private long spotMicros;
+
+  /// The time of the pending values, which are the first `pendingCount` of `pendingValues`.
   private long pendingSinceMicros;
+
   private double[] pendingValues = new double[1];
   private int pendingCount;
   private boolean pendingIsSpotCheck;
@@ -72,7 +77,8 @@ final class SignLimitTracker {
   }
 
   /// Returns the exclusive end of the range of rows, starting at `from`, in which neither limit is
-  /// crossed in either direction. That range can be added in bulk with `addAll`.
+  /// crossed in either direction. That range can be added in bulk with `addAll`. The range is empty
+  /// unless exactly one value is pending and the rows are too close together to be spot checks.
   ///
   /// @param index the position of this sign among the fields of `rows`
   int endOfRangeWithoutCrossing(EvenRows rows, int index, int from, int to) {
@@ -89,6 +95,8 @@ final class SignLimitTracker {
   /// Adds a range of values in bulk. The range must have been chosen with
   /// [#endOfRangeWithoutCrossing].
   void addAll(ColumnSlice slice) throws IOException {
+    // Adding the first value flushes the pending one. Every value of the slice except the last is
+    // then known to last one step. The last value becomes the pending one.
     add(slice.micros(0), slice.values[0], false);
     below.addAll(slice);
     nearlyBelow.addAll(slice);
@@ -166,6 +174,7 @@ final class SignLimitTracker {
     long totalMicros = micros - pendingSinceMicros;
     boolean spot = pendingIsSpotCheck || totalMicros > SPOT_CHECK_INTERVAL_MICROS;
     for (int i = 0; i < pendingCount; i++) {
+      // Divide the time equally. The first values each get one microsecond of the remainder.
       long length =
           pendingCount == 1
               ? totalMicros
@@ -191,6 +200,9 @@ final class SignLimitTracker {
   /// Returns the statistics of the vital sign. Call this after its series has ended. Durations
   /// beyond the limits are omitted if spot checks account for more than half of the observed time.
   ///
+  /// @param trend the slope of the values' least-squares line, per hour
+  /// @param offScale the number of cells with an off-scale reading or an alarm, such as `LO`
+  /// @param lapses where the vital sign has no usable values
   /// @param detailed whether to include the extremes and the full list of worst episodes. To limit
   ///   its size, a report includes these only for the first vital signs in it
   Report.Sign statistics(
@@ -204,6 +216,7 @@ final class SignLimitTracker {
     boolean hasDurations = 2 * spotMicros <= observedMicros;
     Optional<Oximetry> saturation =
         observedMicros > 0 && hasDurations ? Optional.ofNullable(oximetry) : Optional.empty();
+    // The last two figures count the drops in SpO2 of 3 and of 4 points, per hour.
     var burden =
         new Report.Burden(
             observedMicros / 1e6,

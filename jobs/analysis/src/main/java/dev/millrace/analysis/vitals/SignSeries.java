@@ -82,7 +82,11 @@ final class SignSeries {
   private long gapMicros;
   private long stepCount;
   private long offScale;
+
+  /// Whether a placeholder cell (see `intermittent`) has been skipped since the last `Sample`.
   private boolean skippedPlaceholder;
+
+  /// Whether the current run of missing values includes a value that was dropped as invalid.
   private boolean droppedInGap;
 
   /// The number of zeros that were dropped as "no signal" and are not part of a `Sample` yet.
@@ -379,6 +383,9 @@ final class SignSeries {
   /// that. Otherwise it is recorded when a value was missing, or when the values are more than
   /// `GAP_INTERVALS` usual intervals apart.
   private void endGap(long toMicros) throws IOException {
+    // The gap would begin (`from`) when the next value was due, or at the first missing value if
+    // that is earlier. `distance` is the time since the last value, or since `from` if there is
+    // none.
     boolean hasMissingValues = missingSinceMicros != NONE;
     long due = lastValueMicros == NONE ? toMicros : lastValueMicros + intervalMicros;
     long from = hasMissingValues ? Math.min(missingSinceMicros, due) : due;

@@ -10,8 +10,10 @@ import java.util.Optional;
 
 /// The result tables and analysis settings that are shared by all vital signs of a recording.
 ///
+/// @param windowMicros the length of the time windows for which `windows` has a row of statistics
 /// @param gapSeconds the interval above which missing data counts as a gap, or empty to derive it
 ///   from each sign's usual interval
+/// @param minEpisodeSeconds how long values must be abnormal to be listed in `episodes`
 /// @param spo2Scale which of the two SpO2 scales of the NEWS2 early warning score to use, 1 or 2
 /// @param setting where the recording was made: on a ward, during sleep or in daily life
 /// @param news2 whether the NEWS2 early warning score and its thresholds for adults apply

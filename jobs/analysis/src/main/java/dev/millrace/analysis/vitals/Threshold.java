@@ -47,6 +47,8 @@ record Threshold(double level, double seconds, Severity severity) {
             : side < 0
                 ? lowerThresholds(parameter, tables.setting())
                 : upperThresholds(parameter, tables.setting());
+    // Without published thresholds, a minute at 15% beyond the limit is moderate, and a minute at
+    // 30% beyond it is severe.
     if (published.isEmpty()) {
       double step = side * DEFAULT_MARGIN * Math.abs(limit);
       return List.of(
@@ -67,7 +69,8 @@ record Threshold(double level, double seconds, Severity severity) {
         .toList();
   }
 
-  /// Whether a parameter of NEWS2 has a wider limit than in the standard template, or none.
+  /// Whether the column's limit on this side is further from normal than the standard template's
+  /// limit for the same NEWS2 parameter. A column that has no limit on this side counts as wider.
   static boolean hasWiderLimitThanStandard(Column column, int side) {
     double limit =
         (side < 0 ? column.low() : column.high()).orElse(side * Double.POSITIVE_INFINITY);
@@ -86,6 +89,8 @@ record Threshold(double level, double seconds, Severity severity) {
                     .anyMatch(one -> one.seconds <= seconds && side * (value - one.level) > 0));
   }
 
+  /// Converts a temperature from Celsius if the column is in Fahrenheit, and leaves other levels
+  /// unchanged.
   private static double inUnit(Column column, double level) {
     return News2.isFahrenheit(column) ? SignTables.rounded(level * 1.8 + 32) : level;
   }

@@ -32,7 +32,7 @@ public final class VitalSigns implements Algorithm {
   /// The columns of a table.
   ///
   /// @param signs the indexes of the columns to analyse as vital signs
-  /// @param wide whether each row has a cell for each sign
+  /// @param wide whether the table has a column for each sign, so that each row has a cell for each
   public record Columns(List<Column> all, List<Integer> signs, boolean wide) {}
 
   private final List<Column> columns;
@@ -270,8 +270,9 @@ public final class VitalSigns implements Algorithm {
     long interval = 0;
     for (int field : signs) {
       Column column = columns.get(field);
-      // A sign for which this person has no cell is left out of their statistics. In a wide table,
-      // it is still reported if it has a valid range or if the person has no name.
+      // Leave a sign out of the statistics if this person has no cell for it. A wide table has two
+      // exceptions, in which the sign is reported anyway: the sign has a valid range, or the table
+      // doesn't identify people (so that `name` is empty).
       if (series[field] == null && (!wide || (!name.isEmpty() && column.min().isEmpty()))) {
         if (wide) {
           findings.channel(column.name(), column.unit().orElse("")).countMissing(moments);

@@ -69,6 +69,7 @@ final class ZeroReadings {
     // zeros that resume by `resumeByMicros` continue the same period.
     //
     // - `followsValues`: at least two successive non-zero values came just before the zeros.
+    // - `pressureStopped`: blood pressure dropped to 0 together with this pulse.
     // - `worsened`: a vital sign was failing around the zeros. `critical`: it was also abnormal.
     // - `noSignOfLife`: breathing or blood pressure stopped together with the pulse, or breathing
     //   stopped together with SpO2.
@@ -76,6 +77,8 @@ final class ZeroReadings {
     // - `noBackupSensor`: at some point, no other sensor for the same vital sign was alive.
     // - `noOtherSensorAlive`: the zeros followed values, and no sensor at all was alive at any
     //   comparison since.
+    // - `otherVitalSignAbnormalMicros`: for how long another vital sign was abnormal during the
+    //   zeros. `otherVitalSignFailing`: such a sign was also failing.
     long fromMicros;
     long resumeByMicros = NONE;
     boolean followsValues;
@@ -176,11 +179,14 @@ final class ZeroReadings {
       return;
     }
     nowMicros = micros;
+    // If the time has gone backwards, later zeros can't continue the previous period.
     if (micros < sensor.cellMicros) {
       sensor.resumeByMicros = NONE;
     }
     long step = sensor.cellMicros == NONE ? 0 : Math.max(0, micros - sensor.cellMicros);
     if (value != 0) {
+      // Move the baseline towards the previous value, in proportion to the time since the last
+      // reading. The new value is left out, so that it can be compared with the baseline.
       sensor.baseline =
           Double.isNaN(sensor.value)
               ? value
@@ -193,6 +199,8 @@ final class ZeroReadings {
       }
       sensor.continuous |= ++sensor.valuesInARow > 1;
     } else if (!sensor.isZero()) {
+      // A run of zeros begins. It continues the previous period only if it comes soon enough and
+      // that period followed real values.
       sensor.zeroMicros = micros;
       if (micros > sensor.resumeByMicros || !sensor.followsValues) {
         sensor.beginZeroPeriod();
@@ -274,6 +282,9 @@ final class ZeroReadings {
     }
   }
 
+  /// Collects the evidence that applies only to a pulse that reads 0.
+  ///
+  /// @param stopped matches the sensors that dropped to 0 at about the same time as `pulse`
   private void comparePulse(Sensor pulse, Predicate<Sensor> stopped) {
     for (Sensor other : sensors) {
       if (other.isAlive() || stopped.test(other)) {

@@ -58,6 +58,8 @@ final class EachInputs {
     this.validated = validated;
     this.companions = validated.program().settings().companions();
     validated.inputs().parts().forEach(this::add);
+    // Create a group for each main input. Finding its companions may need catalog lookups, so with
+    // `--companion`, the groups are built concurrently.
     Stream<String> main = byLabel.keySet().stream().filter(companions.mainAmong(byLabel.keySet()));
     this.groups =
         (companions.isEmpty()

@@ -34,7 +34,8 @@ import java.util.stream.Collectors;
 /// *orphans*, whose input is gone. It changes nothing. Thread-safe. See decision 51.
 ///
 /// An *output set* (`OutputSet`) consists of the files that one earlier job wrote for one input. An
-/// input is skipped if its output is up to date, which requires all of the following:
+/// *input group* (`InputGroup`) is one such *main* input together with its companion files, such as
+/// an index. An input is skipped if its output is up to date, which requires all of the following:
 ///
 /// - A job with the same program and owner wrote the output to this location, from the same input
 ///   versions.
@@ -80,6 +81,7 @@ public final class EachPlanner {
             inputsByOutput.keySet(),
             !request.prefixes().isEmpty() || !localFolders.isEmpty(),
             key -> inputs.isInput(validated.bucket(), key));
+    // A stored output is an orphan if this request doesn't produce it, and its input is gone.
     List<OutputSet> orphans =
         stored.sets().stream()
             .filter(set ->
@@ -89,6 +91,7 @@ public final class EachPlanner {
     boolean prune = request.orphans().prune();
     List<ObjectRef> pruned =
         prune ? orphans.stream().flatMap(set -> set.files().stream()).toList() : List.of();
+    // These files match no `--companion` pattern, so they belong to no input group.
     Set<String> unmatched = inputs.unmatchedLabels();
     rejectEmptyPrefixes(validated, orphans);
     if (inputsByOutput.isEmpty() && !unmatched.isEmpty() && pruned.isEmpty()) {
@@ -103,6 +106,7 @@ public final class EachPlanner {
     if (!outputsAreFolders) {
       clashNote(stored, inputsByOutput.keySet()).ifPresent(notes::add);
     }
+    // From here on, `inputsByOutput` contains only the outputs that must be computed.
     inputsByOutput.keySet().removeAll(upToDate);
     replacementNote(validated, inputsByOutput, stored.sets()).ifPresent(notes::add);
     // If the job has to replace an existing output folder, it must compute afresh. Reusing a

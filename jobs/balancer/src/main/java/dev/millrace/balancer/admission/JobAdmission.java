@@ -92,7 +92,9 @@ public final class JobAdmission {
           job, spec.program(), digest, spec.options(), layout.inputs(), imageArchitecture);
     }
 
-    /// The digest shared by all jobs that can reuse parts of each other's results.
+    /// The digest shared by all jobs that can reuse parts of each other's results. They must have
+    /// the same program and owner. Some programs, such as `grep`, format their output differently
+    /// for several inputs than for one, so those two cases get different digests.
     public Sha256 partialReuseDigest() {
       boolean several = spec.inputs().size() > 1 && call.outputDependsOnInputCount();
       return ResultKey.scopedToOwner(ResultKey.kin(spec.program(), digest, several), spec.owner());
@@ -355,6 +357,7 @@ public final class JobAdmission {
     return JobSources.findFollowingMoves(catalog, input, JobSources::input);
   }
 
+  /// Checks that the scripts and tools that were sent with a command (`--ship`) still exist.
   private void checkShipped(Program program) {
     if (program instanceof Program.Executable executable) {
       executable.shipped().forEach(file -> JobSources.shipped(catalog, file.content()));

@@ -76,8 +76,10 @@ final class KnownWorkers implements Workers.Listener {
 
   private synchronized void add(KnownWorker knownWorker) {
     KnownWorker before = workers.put(knownWorker.node(), knownWorker);
+    // Once an offer has reported the sandbox level, forget the cached test. The worker may since
+    // have restarted with another level, and the old result must not stand in for a new test.
     if (before != null && before.offer().equipment().sandboxLevel().isPresent()) {
-      tests.remove(knownWorker.node()); // The worker may have restarted at another level.
+      tests.remove(knownWorker.node());
     }
     if (testNewWorkers
         && !knownWorker.offer().foreign()

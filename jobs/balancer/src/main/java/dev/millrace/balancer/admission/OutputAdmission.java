@@ -32,6 +32,7 @@ record OutputAdmission(Catalog catalog) {
     if (request.outputBucket().filter(bucket -> !bucket.system()).isEmpty()) {
       return request.options().withOverwrite(Optional.empty());
     }
+    // Only the mode `ALWAYS`, which may replace any file, is not enforced. It is the default.
     Overwrite policy =
         request.options().overwrite().filter(Overwrite::enforced).orElse(Overwrite.ALWAYS);
     if (policy.enforced() && singleOutput) {

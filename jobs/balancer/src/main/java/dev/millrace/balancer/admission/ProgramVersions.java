@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// Groups the workers by which version (digest) of one instruction they have installed, and builds
-/// the errors for version mismatches. Pure.
+/// the errors for version mismatches. An instruction is a program that jobs refer to by name. Pure.
 public final class ProgramVersions {
   private static final int MAX_LISTED_NODES = 8;
   private static final int VERSION_DIGITS = 8;

@@ -98,6 +98,8 @@ public final class SandboxAdmission {
     }
   }
 
+  /// Returns the reason why the policy forbids this sandbox for a program, or empty if it is
+  /// allowed. Running without a sandbox requires a standalone node whose owner is its only user.
   private Optional<String> refusal(Program program, JobSandbox sandbox) {
     SandboxLevel level = sandbox.level();
     if (level == SandboxLevel.FULL) {

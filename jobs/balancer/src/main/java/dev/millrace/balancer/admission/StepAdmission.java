@@ -73,6 +73,8 @@ record StepAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluste
             : List.of();
     Optional<Step.Bind> output = step.writableBinds().stream().findFirst();
     JobOptions options = request.options();
+    // `UNCHANGED` lets the job replace only files that haven't changed since it was accepted.
+    // `APART` means that it neither reuses an earlier result nor offers its own for reuse.
     return new JobRequest(
         step.program(request.program().settings().environmentArchive()),
         inputs,

@@ -204,6 +204,7 @@ public record OutputFolder(
         .flatMap(this::job)
         .filter(job -> isEachJobOfSameOwner(job.spec()))
         .map(job -> {
+          // If the job reused an earlier job's result, take the inputs from that earlier job.
           Job computed = job.reusedFrom().flatMap(this::job).orElse(job);
           return new Writer(JobInfo.of(job), InputGroup.byOutput(computed.spec()), new HashMap<>());
         });

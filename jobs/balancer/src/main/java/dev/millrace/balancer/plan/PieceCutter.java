@@ -21,7 +21,8 @@ import java.util.stream.IntStream;
 /// quarter of the remaining input divided by the number of task slots, kept between a minimum and a
 /// maximum. Large pieces therefore come first and small ones last, and all slots finish at about
 /// the same time. For example, with two slots and a minimum of 8 MiB, 1 GiB is cut into pieces of
-/// 128, 64, 64 … 8 MiB. [PieceSizes] can also ask for small pieces at the very start.
+/// 128, 64, 64 … 8 MiB (the formula gives 112 MiB for the second piece, which the alignment below
+/// rounds down). [PieceSizes] can also ask for small pieces at the very start.
 ///
 /// The minimum is normally the smallest size that is efficient for the program. It is lowered if a
 /// slot would otherwise get fewer than about four pieces. In a short job, where such pieces would
@@ -57,12 +58,20 @@ public final class PieceCutter {
   private static final int PROBE_FACTOR = 4;
 
   private final InputLayout layout;
+
+  /// Whether the program needs each input in one piece, so that cuts may only fall between inputs.
   private final boolean wholeInputs;
+
   private final long minPieceBytes;
   private final long maxPieceBytes;
   private final int slots;
+
+  /// The size limit for the job's first piece.
   private final long firstBytes;
+
+  /// How many pieces at the start of the job are kept small: one per slot when probing, or else 1.
   private final int firstPieces;
+
   private final boolean withinRuns;
   private final int packedInputs;
 

@@ -50,6 +50,8 @@ public final class RemainingTimeEstimator {
     if (slow <= 0) {
       return Optional.empty();
     }
+    // The median speed gives the expected time, the upper quartile the shortest time, and the lower
+    // quartile the longest.
     return Optional.of(
         new Remaining(
             millis(remainingBytes, quantile(sorted, 0.5), usableSlots),

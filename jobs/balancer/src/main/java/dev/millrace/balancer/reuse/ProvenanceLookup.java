@@ -111,7 +111,8 @@ public final class ProvenanceLookup {
   }
 
   /// Returns a request that reruns a job on the same input versions, and stores its result in the
-  /// results bucket.
+  /// results bucket. The rerun computes everything again, and later jobs don't reuse its result
+  /// (`Reuse.APART`).
   ///
   /// @throws MillraceException NO_SUCH_JOB, or NO_SUCH_VERSION if an input was destroyed
   public JobRequest rerunRequest(JobId id) {

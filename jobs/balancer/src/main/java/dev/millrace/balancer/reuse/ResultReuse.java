@@ -54,7 +54,8 @@ public final class ResultReuse {
   }
 
   /// Completes job `id` from a recorded result and returns it, or returns empty if the job has to
-  /// run.
+  /// run. Besides being intact, the result must pass [ReuseCheck], which rejects it if its job ran
+  /// in a different kind of sandbox, or if its output may have been cut short.
   public Optional<JobProgress> completeFromRecord(JobId id, ValidatedRequest validated) {
     Sha256 result = validated.resultKey();
     if (catalog

@@ -81,6 +81,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
   /// the state that a task returned to a job in which the task's inputs are at other positions.
   ///
   /// @param relatedJobsDigest the digest shared by jobs that can reuse each other's parts
+  /// @param call the job's program, bound to its arguments
   /// @param results the results of all pieces of the job's input
   public static Optional<AnswerParts> parts(
       Sha256 relatedJobsDigest, Call call, InputLayout layout, List<TaskResult> results) {
@@ -117,6 +118,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
 
   /// Works out what a job can reuse from an earlier job with the same program and arguments.
   ///
+  /// @param parts the description of the earlier job's reusable parts
   /// @param earlierSpec the earlier job. `earlierResult` holds the extents of its result
   /// @param newSpec the new job
   /// @param layout the layout of the new job's inputs
@@ -135,7 +137,10 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
     List<TaskResult> results = new ArrayList<>();
     List<Piece> remainingPieces = new ArrayList<>();
     long inputBytes = 0;
-    int gapStart = 0; // the first input that has no tasks yet
+    // Look for a reusable group at each input in turn. The inputs that were passed over since the
+    // previous group form a gap, which must be computed. Tasks are numbered in input order, whether
+    // they are reused or not.
+    int gapStart = 0;
     for (int input = 0; input < newInputs.size(); ) {
       Optional<Group> group = match(groupsByFirstInput, earlierInputs, newInputs, input, layout);
       if (group.isEmpty()) {
@@ -158,8 +163,8 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
     return new ReusedParts(results, remainingPieces, inputBytes);
   }
 
-  /// Adds the pieces for inputs that must be computed. `done` is the number of reused tasks before
-  /// them.
+  /// Adds the pieces for the inputs `from` to `to` (exclusive), which must be computed. `done` is
+  /// the number of reused tasks before them.
   private static void addGap(
       List<Piece> remainingPieces,
       int done,
@@ -220,8 +225,13 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
     return best;
   }
 
-  /// Whether a range of inputs is independent of its neighbours: no adjacent empty input belongs to
-  /// its pieces, and none of its empty inputs belongs to an adjacent piece.
+  /// Whether the pieces of the inputs `from` to `to` (exclusive) would hold exactly those inputs.
+  /// An empty input goes with the next byte, or with the last piece if no byte follows. The result
+  /// is therefore false in three cases:
+  ///
+  /// - An empty input directly precedes the range, and would join its first piece.
+  /// - The range ends with an empty input, and other inputs follow, whose piece it would join.
+  /// - Only empty inputs follow the range, and they would join its last piece.
   private static boolean isIndependent(InputLayout layout, int from, int to) {
     boolean afterEmpty = from > 0 && layout.sizeBytes(from - 1) == 0;
     boolean endsEmpty = layout.sizeBytes(to - 1) == 0;
@@ -229,6 +239,7 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
     return !afterEmpty && !(endsEmpty && to < layout.inputs()) && !onlyEmptyAfter;
   }
 
+  /// Returns the layout of a job that has only the inputs `from` to `to` (exclusive).
   private static InputLayout part(InputLayout layout, int from, int to) {
     List<Long> sizes = new ArrayList<>();
     List<String> labels = new ArrayList<>();
@@ -239,7 +250,12 @@ public record ReusedParts(List<TaskResult> results, List<Piece> remainingPieces,
     return new InputLayout(sizes, labels, 1);
   }
 
-  /// Converts a group's results into results of the new job's tasks.
+  /// Converts a group's results into results of the new job's tasks. These tasks don't run, so they
+  /// have no elapsed time and no worker slot.
+  ///
+  /// @param result the earlier job's result, whose extents hold the group's output
+  /// @param firstTask the number that the group's first task gets in the new job
+  /// @param input the index of the group's first input in the new job
   private static List<TaskResult> move(
       Group group, Manifest result, int firstTask, int input, InputLayout layout, Call call) {
     List<TaskResult> moved = new ArrayList<>();

@@ -104,7 +104,10 @@ public final class AttemptLog {
     nodes.replaceAll((_, work) -> work.stopped());
   }
 
-  /// Records that an attempt was assigned to a worker, or adopted from an earlier balancer.
+  /// Records that an attempt was assigned to a worker, or adopted from an earlier balancer. A first
+  /// try is recorded as `RESUMED` if an earlier balancer worked on the same input without a result.
+  ///
+  /// @param local whether the worker's node stores the piece
   public void started(
       AttemptId id, TaskId task, Piece piece, NodeId node, boolean local, Cause cause, long now) {
     if (cause == Cause.ADOPTED && resumeSavedAttempt(id)) {
@@ -167,6 +170,8 @@ public final class AttemptLog {
   public boolean requestImmediateSave(AttemptId id, boolean brief) {
     TaskAttempt attempt = Objects.requireNonNull(running.get(id));
     int index = attempt.index();
+    // An unusual attempt is always worth saving, and so are this balancer's first attempts. Any
+    // other is worth it only if the log would keep it anyway, and it isn't brief.
     boolean worthSaving =
         attempt.unusual()
             || index - firstIndex < FIRST_ATTEMPTS

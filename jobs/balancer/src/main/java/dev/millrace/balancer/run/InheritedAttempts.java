@@ -77,7 +77,8 @@ public final class InheritedAttempts {
   }
 
   /// Returns the pieces of a job's input that workers hold attempts for, in `BEST_FIRST` order.
-  /// They may overlap, because different balancers may have split the input differently.
+  /// They may overlap, because different balancers may have split the input differently. Only tasks
+  /// of stage 0 count, because that is the stage that processes the job's input.
   public List<Piece> pieces(JobId job) {
     return find(item -> item.held().job().equals(job) && item.held().task().stage() == 0).stream()
         .map(Item::piece)

@@ -54,7 +54,7 @@ public final class JobRun {
   private static final long STOP_NANOS = 2_000_000_000L;
 
   /// How often to resend results that the catalog rejects because a chunk is lost (CHUNK_GONE).
-  /// This bridges the time until the volume map shows which chunks, so their tasks can be rerun.
+  /// That allows time to learn which chunks are lost, so that their tasks can be rerun.
   public static final int UNEXPLAINED_REFUSALS = 8;
 
   private final Combine combine;
@@ -291,7 +291,7 @@ public final class JobRun {
     }
   }
 
-  /// Moves to the next phase if the stage has nothing left to run.
+  /// Moves on if the stage has nothing left to run. The job then fails if a task was set aside.
   private void advanceIfIdle(Phase.Running running, long now) {
     if (unpublishable().isPresent()) {
       stop(unpublishable(), now);
@@ -411,6 +411,7 @@ public final class JobRun {
       return await;
     }
     return switch (phase) {
+      // An announced attempt is one that must be saved before it is sent to its worker.
       case Phase.Running _ ->
           unrecorded.due(now) || !attempts.announced().isEmpty()
               ? new CatalogAction.Save(batch())

@@ -37,6 +37,7 @@ public final class JobViews {
   /// Returns the progress of a job that is known only from its catalog record.
   public static JobProgress progressFromRecord(Job job, long outputBytes) {
     long revision = job.state().ended() ? ENDED_REVISION : 0;
+    // The zeros are the stage, the byte and task counts and the speed, which the record lacks.
     return new JobProgress(
         JobInfo.of(job),
         revision,
@@ -73,6 +74,8 @@ public final class JobViews {
     return ended.withNotes(notes);
   }
 
+  /// Turns a job's last progress report into that of an ended job, which has no speed, remaining
+  /// time or stalled task.
   public static JobProgress finalProgress(JobProgress last) {
     return new JobProgress(
         last.job(),
@@ -105,7 +108,9 @@ public final class JobViews {
     return failure.with("failedTasks", stage.setAsideTasks()).with("tasks", stage.tasks());
   }
 
-  /// Returns the error for a failed `--each` job.
+  /// Returns the error for a failed `--each` job, which runs its command once for each input and
+  /// that input's companion files. The message speaks of "inputs" if each task had exactly one, and
+  /// otherwise of "tasks".
   static ErrorMessage inputsFailed(Job job, StageRun stage, ErrorMessage first) {
     int inputs =
         job.spec().inputs().size() / job.spec().program().settings().companions().groupSize();
@@ -145,6 +150,8 @@ public final class JobViews {
             .filter(task -> task.stage() == 0)
             .sorted(Comparator.comparingInt(TaskResult::task))
             .toList();
+    // Find the first gap in the task numbers. For example, if tasks 0, 1 and 4 are finished, the
+    // failure is for task 2, and covers the input from the end of task 1 to the start of task 4.
     int first = 0;
     long offset = 0;
     long end = inputBytes;

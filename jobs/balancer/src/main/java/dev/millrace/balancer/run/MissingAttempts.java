@@ -103,7 +103,8 @@ public final class MissingAttempts {
   }
 
   /// Clears the blame for attempts whose workers didn't crash. An attempt is saved before it is
-  /// sent, so the worker may never have received it.
+  /// sent, so the worker may never have received it. This applies only to attempts that were saved
+  /// as running, not to those that an earlier balancer had already blamed.
   ///
   /// @param outlived whether an attempt's worker has been running since before the attempt started
   public void clearBlameIfOutlived(JobRun run, Predicate<TaskAttempt> outlived) {

@@ -55,6 +55,8 @@ public final class StageRun {
     private final Piece piece;
     private final long startedNanos;
     private long bytesRead;
+
+    /// When `bytesRead` last grew, or when the task started if it has read nothing.
     private long readNanos;
 
     Running(Piece piece, long startedNanos) {
@@ -436,9 +438,10 @@ public final class StageRun {
         .toArray()[paces.size() / 2];
   }
 
-  /// Returns the most speed samples that the estimate of the remaining time should wait for. Each
-  /// task gives one sample, so a stage of two tasks can never give more than two. If the speed is
-  /// known from earlier jobs, that one sample is enough.
+  /// The remaining time is estimated only once there are enough speed samples, and this method
+  /// returns an upper limit on how many to wait for. Each task gives one sample, so a stage of two
+  /// tasks can never give more than two. If the speed is known from earlier jobs, that one sample
+  /// is enough.
   int expectedPaceSamples() {
     return expected.isPresent() ? 1 : results.length;
   }

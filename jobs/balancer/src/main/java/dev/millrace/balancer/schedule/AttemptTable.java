@@ -40,6 +40,9 @@ import java.util.function.Consumer;
 /// Each new balancer has a higher `epoch`, so an attempt with a lower epoch was started by an
 /// earlier balancer. The epoch is 0 on a standalone node.
 ///
+/// In this class, `attempt.live` is the attempt's job, and `job.run.attempts()` is the job's
+/// *attempt log*, the history of its attempts that is saved in the catalog.
+///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class AttemptTable {
   /// A worker is suspected of having failed only after it has been silent for longer than this. An
@@ -121,6 +124,8 @@ final class AttemptTable {
     if (job.runsCommands()) {
       worker.commands.add(attempt);
     }
+    // An attempt is *on trial* if workers have already died while running its task, and one more
+    // death would fail the task. A worker runs only one such attempt at a time.
     worker.attemptsOnTrial += attempt.onTrial ? 1 : 0;
     worker.countAttempts(job, 1);
     boolean local = job.inputNodes(choice.piece()).contains(worker.node());

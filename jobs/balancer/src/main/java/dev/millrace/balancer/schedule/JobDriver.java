@@ -139,6 +139,7 @@ final class JobDriver implements Runnable {
     }
   }
 
+  /// Saves the history of the job's task attempts when no task results are due to be saved with it.
   private void saveAttemptHistory() {
     try {
       save(List.of());
@@ -186,7 +187,11 @@ final class JobDriver implements Runnable {
     jobs.change(live, (run, now) -> run.recorded(results.size(), now));
   }
 
+  /// Decides what follows the stage that has just completed. It either starts another stage, or
+  /// tells the state machine that planning is over (`planned`). `live.call.combine()` says how the
+  /// job's program combines the results of its pieces.
   private void plan(CatalogAction.Plan action) {
+    // For `Aggregate`, the first stage is followed by one task that merges the pieces' results.
     if (action.stage() == 0 && live.call.combine() instanceof Combine.Aggregate) {
       whilePlanning((_, _) -> live.beginReduction(action.results()));
       return;
@@ -205,7 +210,9 @@ final class JobDriver implements Runnable {
       whilePlanning((run, now) -> run.planFailed(bug, now));
       return;
     }
-    stage = next.or(() -> stage); // The last stage may complete twice, if an output was lost.
+    // If no stage follows, keep the last one in `stage`. It completes a second time if one of its
+    // outputs is lost and recomputed, and `nextStage` must then still recognize it as the last.
+    stage = next.or(() -> stage);
     whilePlanning((run, now) ->
         next.ifPresentOrElse(further -> live.begin(further, action.results()), run::planned));
   }
@@ -431,7 +438,8 @@ final class JobDriver implements Runnable {
   private Optional<AnswerParts> keepFirstStageOutput(
       CatalogAction.Publish action, AnswerParts parts) {
     long sizeBytes = action.pieces().stream().mapToLong(piece -> piece.output().sizeBytes()).sum();
-    // Always keep the output of a job over rows, because a row's size says nothing about its cost.
+    // Always keep the output of a job that runs once per row of a parameter table (`--rows`),
+    // because a row's size says nothing about the cost of recomputing its output.
     boolean rows = action.job().spec().program().settings().rows();
     if (!rows && sizeBytes > live.layout.totalBytes() / KEPT_OUTPUT_DIVISOR) {
       return Optional.empty();

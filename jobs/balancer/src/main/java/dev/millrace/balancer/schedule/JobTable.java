@@ -218,6 +218,8 @@ final class JobTable {
     workersChanged(now);
   }
 
+  /// Updates all jobs after a change among the workers. A job's remaining input is cut again if it
+  /// has more slots available than its pieces were planned for.
   private void workersChanged(long now) {
     speculationCheckDue = true;
     for (LiveJob live : List.copyOf(jobs.values())) {
@@ -256,9 +258,11 @@ final class JobTable {
   }
 
   /// Reacts to a change in a job's state machine (`JobRun`). It adopts inherited attempts, and
-  /// cancels the attempts of a job that is stopping. While the job runs, it lets workers forget
-  /// recorded results and sends the orders that were waiting for the catalog. Once the job has
-  /// ended, it removes the job.
+  /// cancels the attempts of a job that is stopping. Once the job has ended, it removes the job.
+  ///
+  /// While the job runs, it lets workers forget the results that the catalog has recorded. It also
+  /// sends the orders (requests to run a task) that were held back until their attempts had been
+  /// saved in the catalog.
   void changed(LiveJob live, long now) {
     adopt(live, now);
     if (live.run.stopping()) {
@@ -340,6 +344,9 @@ final class JobTable {
     }
   }
 
+  /// Chooses the next waiting task to start, and its worker. The workers are tried in turn. For
+  /// each, `FairShare` picks among the jobs, skipping those whose owner has used up their slot
+  /// quota.
   private Optional<Choice> nextWaiting(long now) {
     int slots = pool.slots();
     var limits = new SlotLimits(jobs.values());

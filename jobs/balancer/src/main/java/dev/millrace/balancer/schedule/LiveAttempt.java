@@ -19,7 +19,10 @@ import java.util.Optional;
 /// worker reports that the attempt has ended. Only the [AttemptTable] modifies it.
 final class LiveAttempt {
   final AttemptId id;
+
+  /// The running job that the task belongs to.
   final LiveJob live;
+
   final TaskId task;
   final Piece piece;
   final WorkerLoad worker;
@@ -69,6 +72,8 @@ final class LiveAttempt {
     this.startedNanos = now;
     this.task = new TaskId(live.run.stage().stage(), piece.task());
     this.tryNumber = live.run.stage().currentTry(piece.task()).number();
+    // The job's resource limits are multiplied by this factor, which is raised after the task has
+    // hit one of them.
     int factor = live.run.stage().currentTry(piece.task()).limitFactor();
     this.demand = worker.offer.capacity().shareFor(live.program.options().limits().times(factor));
     this.expectedToWait = !ResourceRule.hasFreeResources(live, worker);

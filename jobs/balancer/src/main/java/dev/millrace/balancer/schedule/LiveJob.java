@@ -51,12 +51,15 @@ final class LiveJob {
   /// The job as it was when it began to run here.
   final Job job;
 
+  /// The job's progress: its current stage, and the state of each task.
   final JobRun run;
 
   /// The job's specification and inputs, as they were checked when the job was accepted.
   final Admitted admitted;
 
+  /// The program with its arguments, which also says how the tasks' results are combined.
   final Call call;
+
   final InputLayout layout;
 
   /// The size of the program's text.
@@ -78,7 +81,10 @@ final class LiveJob {
   int cutForSlots;
 
   final JobProgram program;
+
+  /// If the job is a workflow step, this detects that no client is waiting for it any more.
   final StepLease lease;
+
   final Locality locality = new Locality();
   final TaskPlacement placement = new TaskPlacement(this);
 
@@ -223,6 +229,8 @@ final class LiveJob {
     // Even after the final stage has begun, the job can go back to an earlier stage to recompute
     // lost outputs. Such tasks write intermediate output.
     boolean writesJobResult = isFinalStage && !run.redoingStage();
+    // The last four arguments are the output limit, whether this task writes the end of the result,
+    // the input of a reduction (none), and the encryption keys (not filled in here).
     return new TaskOrder(
         attempt,
         program,

@@ -54,7 +54,9 @@ import java.util.stream.Stream;
 /// The thread-safe front end of the job scheduler (balancer). It adds locking, waiting and threads
 /// to [JobTable]. Each job has one virtual thread for its catalog operations ([JobDriver]), and its
 /// tasks run on the workers. `epoch` is higher for each new balancer of a cluster and 0 on a
-/// standalone node, so `epoch > 0` means "in a cluster". See decision 34.
+/// standalone node, so `epoch > 0` means "in a cluster". Each task of stage 0 processes one *piece*
+/// of the input. A task is *recorded* once its result is in the catalog. A job's *revision* counts
+/// its changes, so that a client can wait for the next one. See decision 34.
 public final class LiveJobs implements AutoCloseable {
   private static final long CANCEL_WAIT_NANOS = 10_000_000_000L;
 
@@ -488,6 +490,7 @@ public final class LiveJobs implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
+  /// Does a job's periodic work, and returns its driver's next action, or empty if the node stops.
   private Optional<CatalogAction> action(LiveJob live) {
     if (live.usesVolunteers()) {
       volunteers.refreshIfDue();
@@ -508,6 +511,7 @@ public final class LiveJobs implements AutoCloseable {
       schedule(jobs);
       live.changed.signalAll();
       CatalogAction action = jobs.action(live, now);
+      // In a cluster, an idle driver saves the job's history of attempts (a `Note`) if that is due.
       boolean note =
           epoch > 0
               && action instanceof CatalogAction.Await

@@ -23,6 +23,10 @@ import java.util.stream.Collectors;
 
 /// Determines which nodes store each *piece* of a job's input (the part that one task processes),
 /// so that tasks can run near their data. Not thread-safe.
+///
+/// Offsets are positions in the concatenation of all the job's inputs. A file is stored as chunks,
+/// and each chunk is in a *volume*, which is a group of chunks kept on the same nodes. This class
+/// maps ranges of offsets to volumes, and `locations` maps the volumes to their nodes.
 final class Locality {
   /// A range of consecutive input bytes that is stored in one volume.
   private record Stretch(long offset, long end, VolumeId volume) {}

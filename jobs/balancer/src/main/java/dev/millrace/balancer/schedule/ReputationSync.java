@@ -76,6 +76,8 @@ public final class ReputationSync {
     try {
       lastRefreshNanos = clock.nanoTime();
       List<VolunteerVerdict> verdicts = guard.locked(VolunteerTrust::unsavedVerdicts);
+      // This one call both saves the verdicts and returns the updated reputations. It blocks, so it
+      // runs outside the guard's lock. Verdicts that arrive in the meantime stay unsaved.
       Map<VolunteerId, VolunteerReputation> stored = ledger.record(verdicts);
       guard.locked(trust -> {
         trust.markSaved(verdicts.size(), stored);

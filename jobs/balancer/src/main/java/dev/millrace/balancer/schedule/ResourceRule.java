@@ -54,6 +54,9 @@ final class ResourceRule {
   /// memory or cores that it needs.
   static Optional<String> waitReason(LiveJob live, WorkerPool pool) {
     List<LiveAttempt> attempts = live.allAttempts();
+    // An attempt is a task that has been given to a worker. A job without attempts is waiting if it
+    // has queued tasks and no worker has enough free resources. A job with attempts is waiting if
+    // all of them wait for resources, on workers that are still responding (not `suspect`).
     boolean waits =
         attempts.isEmpty()
             ? live.run.stage().waitingTasks() > 0

@@ -24,8 +24,11 @@ final class RunningTaskQuery {
   /// The limit on log output in one response, shared among all running tasks.
   private static final int MAX_LOG_BYTES = (int) (4 * ByteUnits.MIB);
 
-  /// @param trackedTasks the balancer's own view of the worker's tasks, used if the worker can't be
-  ///   asked
+  /// A worker that the query covers.
+  ///
+  /// @param suspect whether the worker has stopped responding, in which case it isn't asked
+  /// @param trackedTasks the scheduler's own view of the worker's tasks, used if the worker can't
+  ///   be asked. It has only the tasks that have started to compute, which means they have a slot
   private record Target(Worker worker, boolean suspect, List<RunningTask> trackedTasks) {}
 
   private final JobId job;
@@ -54,6 +57,7 @@ final class RunningTaskQuery {
   }
 
   private static RunningTask describe(LiveAttempt attempt, long now) {
+    // Only the first stage reads the job's input files, so later stages have no names to show.
     List<Segment> inputs =
         attempt.task.stage() == 0 ? attempt.live.layout.segments(attempt.piece) : List.of();
     return new RunningTask(

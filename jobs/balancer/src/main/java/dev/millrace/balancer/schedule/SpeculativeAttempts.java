@@ -19,12 +19,12 @@ import java.util.stream.Stream;
 /// and a slot is free. These extra attempts use at most a tenth of all slots, but one is always
 /// allowed. There are four special cases:
 ///
-/// - An attempt that is only storing its output (`holdsPlace` is false) isn't a straggler. Its
-///   transfers time out if they make no progress, and a second attempt would send the same bytes
-///   over the same network links.
+/// - An attempt that is only storing its output (`holdsPlace` is false) isn't a straggler, unless
+///   it runs on a volunteer (a PC outside the cluster). Its transfers time out if they make no
+///   progress, and a second attempt would send the same bytes over the same network links.
 ///
-/// - While no median is known, an attempt on a volunteer (a PC outside the cluster) becomes a
-///   straggler after [#VOLUNTEER_NANOS].
+/// - While no median is known, an attempt on a volunteer becomes a straggler after
+///   [#VOLUNTEER_NANOS].
 ///
 /// - An attempt that is waiting for memory or cores counts as a straggler regardless of the median,
 ///   because another worker may have those resources.
@@ -74,11 +74,14 @@ final class SpeculativeAttempts {
   }
 
   /// Whether an attempt is slow enough to be duplicated. It must have been sent to its worker, and
-  /// be its task's only attempt on a responsive worker. The special cases are described in the
-  /// class comment. Unlike other attempts, one on a volunteer can straggle while storing output.
+  /// be its task's only attempt on a responsive worker. The class comment gives the reasons for the
+  /// other conditions.
   private static boolean isStraggler(LiveAttempt attempt, long now) {
     StageRun stage = attempt.live.run.stage();
     long elapsed = now - attempt.startedNanos;
+    // The last two conditions hold for any attempt that is still waiting for memory or cores. Any
+    // other attempt must not be a workflow step, and must have run for more than twice the median
+    // time or, while no median is known, for more than `VOLUNTEER_NANOS` on a volunteer.
     return elapsed > STRAGGLER_NANOS
         && stage.waitingTasks() == 0
         && attempt.isOrderSent()

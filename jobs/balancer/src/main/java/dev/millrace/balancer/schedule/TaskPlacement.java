@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Decides which piece of one job's input a worker gets as its next task. It has no threads or
-/// clock, and is not thread-safe.
+/// Decides which piece of one job's input a worker gets as its next task. The input is split into
+/// *pieces*, and each task processes one of them. This class has no threads or clock, and is not
+/// thread-safe.
 ///
 /// A piece is *local* to a worker that stores its input, and *remote* to other workers. A worker
 /// gets the first waiting piece that is local to it, or that isn't local to any eligible worker. If
@@ -81,7 +82,8 @@ final class TaskPlacement {
       // Retries don't count towards the limit on how many pieces are searched.
       left -= isFirstAttempt ? 1 : 0;
       // The workers that may run this piece. They are the same for all first attempts, but differ
-      // from piece to piece for retries and in jobs that use volunteer PCs.
+      // from piece to piece for retries and in jobs that use volunteers (untrusted PCs that
+      // contribute CPU time).
       List<WorkerLoad> possible =
           isFirstAttempt && !live.usesVolunteers()
               ? firstAttemptWorkers
@@ -107,6 +109,7 @@ final class TaskPlacement {
     return new Choice(live, piece, worker, live.run.stage().history(piece.task()).cause());
   }
 
+  /// Returns the workers in `among` that store the piece's input.
   private List<WorkerLoad> holders(Piece piece, List<WorkerLoad> among) {
     Set<NodeId> nodes = live.inputNodes(piece);
     return nodes.isEmpty()
@@ -155,6 +158,7 @@ final class TaskPlacement {
             .toList();
   }
 
+  /// Whether the worker's locality wait is over. Starts the wait if it hasn't begun yet.
   private boolean hasWaited(WorkerLoad worker, Piece piece, long now) {
     waitNanos =
         Math.min(LOCAL_WAIT_NANOS, live.run.stage().expectedNanos(piece) / LOCAL_WAIT_DIVISOR);

@@ -35,9 +35,14 @@ import java.util.Set;
 final class VolunteerResultVerifier {
   private record Vote(VolunteerId volunteer, Sha256 digest) {}
 
+  /// The job's setting for whether volunteers are used, and how many of their results are checked.
   private final VolunteerUse use;
+
   private final VolunteerTrust trust;
+
+  /// The votes on each unsettled piece. A piece is identified by the number of its task.
   private final Map<Integer, Set<Vote>> votes = new HashMap<>();
+
   private final Set<Integer> withheldFromVolunteers = new HashSet<>();
   private long seenRevision = -1;
 

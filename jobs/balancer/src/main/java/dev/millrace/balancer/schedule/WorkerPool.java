@@ -18,9 +18,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /// The workers that the balancer (job scheduler) knows, with their current load, and the nodes that
-/// it has recently lost. A *slot* is a worker's capacity to run one task. External ("foreign")
-/// workers are those that connect through a gateway. Not thread-safe. Times are nanoseconds of one
-/// monotonic clock.
+/// it has recently lost. Not thread-safe. Times are nanoseconds of one monotonic clock.
+///
+/// Each worker advertises an *offer*: the programs that it can run, and its number of *slots*, each
+/// of which runs one task. A worker is *usable* unless it is suspected to have failed, or its offer
+/// accepts no new tasks. External ("foreign") workers aren't cluster members, and connect through a
+/// gateway. They include *volunteers*, which are PCs that contribute spare CPU time.
 final class WorkerPool {
   /// The time to allow, after a node is lost, for the volume map to show which volumes were lost
   /// with the node.

@@ -18,6 +18,10 @@ import java.util.List;
 /// The second and last stage of writing a ZIP archive. In the first stage, each task of [ZipCall]
 /// deflated one part of the input. Here, one task for each part inserts the local headers between
 /// the deflated files. The last task also writes the central directory.
+///
+/// A large file (a *member* of the archive) may span several parts. A [Fragment] gives the CRC and
+/// sizes of the portion of one member that lies in one part, and `first()` is true for the fragment
+/// that begins the member.
 record ZipAssembly(int tasks) implements Stage {
   private static final int BUFFER_BYTES = (int) (256 * ByteUnits.KIB);
 

@@ -20,10 +20,9 @@ import java.util.List;
 /// consists of ranges of files (*segments*). [ZipAssembly] then adds the headers, which need the
 /// checksums and sizes of whole files. See decision 99.
 ///
-/// ```
-/// output of a piece   the deflated bytes of each segment … | how many (4) | a Fragment for each
-/// state               where the deflated bytes end (8)
-/// ```
+/// A task's output has three parts: the deflated bytes of all its segments, the number of segments
+/// (4 bytes), and one [Fragment] per segment, which holds that segment's CRC and sizes. The task
+/// also returns a *state* for the next stage: the offset at which the deflated bytes end (8 bytes).
 record ZipCall(int level) implements Call {
   @Override
   public Split split() {

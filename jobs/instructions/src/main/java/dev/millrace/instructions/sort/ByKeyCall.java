@@ -32,8 +32,10 @@ import java.util.StringJoiner;
 record ByKeyCall(SortCall sort, String chosenSeparator, KeySorter.Reducer reducer)
     implements Call, StagePlan {
   /// A task sets this counter if every line in its output contains the separator. If all tasks set
-  /// it, the key ranges of the next stage can have more precise boundaries (see
-  /// `CountedLines.keyStart`).
+  /// it, any key can be a boundary between the next stage's key ranges. Otherwise some boundaries
+  /// must be shortened (see `CountedLines.keyStart`). For example, with a comma as the separator,
+  /// the lines `a`, `a b,1` and `a,1` sort in this order, so a boundary at `a b` would split the
+  /// key `a` between two reducers.
   private static final String ALL_SEPARATED = "all lines separated";
 
   private byte separator() {

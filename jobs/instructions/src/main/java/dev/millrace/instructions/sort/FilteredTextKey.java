@@ -3,6 +3,12 @@ package dev.millrace.instructions.sort;
 /// A text sort key that ignores some characters. It compares only letters, digits and blanks (`sort
 /// -d`), or only printable characters (`-i`).
 ///
+/// Like every [SortKey], it encodes the compared text of a line as a sequence of 64-bit *words*,
+/// each holding up to seven characters. Lines are ordered by the first word in which they differ. A
+/// line is identified by the offset in `bytes` at which it starts.
+///
+/// @param ends finds the end of a line
+/// @param range the part of the line that is the key
 /// @param dictionary true for `-d`, false for `-i`
 /// @param ignoreCase whether lower case counts as upper case
 record FilteredTextKey(LineEnds ends, KeyRange range, boolean dictionary, boolean ignoreCase)
@@ -76,6 +82,9 @@ record FilteredTextKey(LineEnds ends, KeyRange range, boolean dictionary, boolea
     return target.length;
   }
 
+  /// Returns the index of the first word in which two lines differ, or -1 if their keys are equal.
+  /// The words before `index` are known to agree, but are computed anyway, because the ignored
+  /// characters make it impossible to jump to a word.
   @Override
   public int difference(byte[] bytes, int one, int other, int index) {
     Words first = new Words(bytes, one);

@@ -9,7 +9,15 @@ package dev.millrace.instructions.sort;
 record KeyOptions(boolean skipFirstBlanks, boolean skipLastBlanks, String letters) {
   static final KeyOptions NONE = new KeyOptions(false, false, "");
 
-  /// All letters except `b`.
+  /// All letters except `b`. They have the same meanings as in GNU `sort`:
+  ///
+  /// - `d`: dictionary order, which considers only letters, digits and blanks
+  /// - `f`: fold lower case to upper case
+  /// - `g`: compare as floating-point numbers, such as `1e3`
+  /// - `h`: compare as numbers with unit suffixes, such as `2K`
+  /// - `i`: ignore unprintable characters
+  /// - `n`: compare as decimal numbers
+  /// - `r`: reverse the order
   static final String LETTERS = "dfghinr";
 
   KeyOptions withFirstBlanks() {

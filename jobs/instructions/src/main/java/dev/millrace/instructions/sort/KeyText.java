@@ -2,19 +2,22 @@ package dev.millrace.instructions.sort;
 
 import java.util.Optional;
 
-/// Parses the argument of `-k`, which has the form `POS1[,POS2]`, where a position is
-/// `FIELD[.BYTE][LETTERS]`.
+/// Parses the argument of `sort -k`, which selects the part of each line to sort by. It has the
+/// form `POS1[,POS2]`, where a position is `FIELD[.BYTE][LETTERS]`, and the letters are sort
+/// options. For example, `2.3,4n` sorts numerically by the text from the third byte of field 2 to
+/// the end of field 4.
 final class KeyText {
   /// Larger numbers are clamped to this value, because no line is that long.
   private static final int MAX_NUMBER = 1_000_000_000;
 
-  /// A parsed key definition.
+  /// A parsed key definition, as the user typed it, without the command's global options.
   ///
   /// @param firstField zero-based
   /// @param firstByte zero-based
   /// @param lastField zero-based; [KeyRange#LINE_END] if none was given
   /// @param lastBytes how many bytes of the last field belong to the key; 0 for all
   record Typed(int firstField, int firstByte, int lastField, int lastBytes, KeyOptions options) {
+    /// @param separator the byte between fields, or a negative number if blanks separate them
     KeyRange range(int separator, KeyOptions effective) {
       return new KeyRange(
           separator,
@@ -90,6 +93,8 @@ final class KeyText {
     return (int) number;
   }
 
+  /// Reads the option letters of a position. `b` (skip leading blanks) applies only to its own
+  /// position, whereas the other letters apply to the whole key.
   private void letters(boolean afterComma) {
     for (; at < text.length(); at++) {
       char letter = text.charAt(at);

@@ -23,9 +23,9 @@ final class LineBlock {
   private final PieceInput input;
   private final Iterator<Segment> segments;
   private Optional<Segment> segment = Optional.empty();
-  private long position;
+  private long position; // the offset in `segment` of the next byte to read
   private int indexedBytes; // the index after the last line that has an entry
-  private int filled;
+  private int filled; // the number of input bytes in `memory`, including those without an entry
 
   /// @param memory an array of at least [SortLimits#minBlockBytes]
   LineBlock(byte[] memory, LineOrder order, int maxLineBytes, PieceInput input) {
@@ -54,6 +54,7 @@ final class LineBlock {
   /// @return false when there is none
   /// @throws MillraceException BAD_INPUT for a line that is too long
   boolean next() {
+    // The bytes that were read but got no entry belong to the new block. Move them to the front.
     filled -= indexedBytes;
     System.arraycopy(memory, indexedBytes, memory, 0, filled);
     indexedBytes = 0;
@@ -90,6 +91,7 @@ final class LineBlock {
       if (end - indexedBytes > maxLineBytes) {
         throw tooLong();
       }
+      // No terminator was found, so the rest of this line has yet to be read.
       if (end == filled) {
         return true;
       }

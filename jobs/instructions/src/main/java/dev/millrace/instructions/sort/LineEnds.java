@@ -34,6 +34,10 @@ final class LineEnds {
   /// bit of the first byte that matches, counting from the lowest byte, and any higher bits are
   /// meaningless. Returns 0 if no byte matches.
   long terminatorMask(long eight) {
+    // `pattern` has the terminator in every byte, so the XOR turns each terminator into a zero
+    // byte. Subtracting 1 from every byte then sets the top bit of the zero bytes, and `& ~zeroed`
+    // rules out bytes whose top bit was already set. A zero byte borrows from the next one, which
+    // is why only the first match is reliable.
     long zeroed = eight ^ pattern;
     return (zeroed - LOW_BITS) & ~zeroed & HIGH_BITS;
   }

@@ -150,8 +150,10 @@ final class LongDouble {
     private final StringBuilder digits = new StringBuilder();
     private boolean sawDigit;
     private boolean droppedNonZero;
-    private long
-        scale; // digits after the point, minus the digits before it that are not in `digits`
+
+    /// The significand is the integer in `digits`, divided by `base` to this power. For `0.025`,
+    /// `digits` is `25` and this is 3. It is negative if digits before the point were dropped.
+    private long scale;
 
     Reading(byte[] bytes, int from, int to, int base) {
       this.bytes = bytes;
@@ -183,6 +185,9 @@ final class LongDouble {
       }
     }
 
+    /// Parses the exponent that follows the significand, or returns 0 if there is none. It begins
+    /// with `e` for a power of 10 or, in a hexadecimal number, with `p` for a power of 2. Setting
+    /// bit `0x20` converts the letter to lower case.
     private long exponent() {
       char letter = base == 16 ? 'p' : 'e';
       if (at >= to || (bytes[at] | 0x20) != letter) {

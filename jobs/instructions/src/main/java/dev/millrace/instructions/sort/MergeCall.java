@@ -66,6 +66,8 @@ record MergeCall(SortCall sort) implements Call {
 
     @Override
     public int read(Segment segment, long position, byte[] target, int offset, int length) {
+      // Unlike `read`, `readInput` doesn't count as progress. Its position is relative to the whole
+      // input, and it doesn't stop at the segment's end.
       int maxLength = (int) Math.min(length, segment.lengthBytes() - position);
       return maxLength == 0
           ? 0

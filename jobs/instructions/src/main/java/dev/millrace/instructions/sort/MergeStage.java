@@ -123,12 +123,13 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
       }
       long size = sources.stream().mapToLong(Source::sizeBytes).sum();
       boolean last = groups.size() == 1;
-      // The last stage's output is the job's result, so it needs no key samples for a later stage.
-      // If only one run has lines in this range, they can be copied without parsing them.
+      // A stage normally samples the keys that it writes, for use by the next stage. The last stage
+      // needs no samples, so if only one run has lines in this range, it copies them unparsed.
       if (last && sources.size() == 1) {
         copy(sources.getFirst(), bytes, output);
         return Optional.of(new SortedPart(groupIndex, size, 0, List.of(), LinePrefix.NONE));
       }
+      // The last argument is the distance between samples, which is unlimited in the last stage.
       RunWriter writer =
           new RunWriter(
               output, context.buffer(), order, last ? Long.MAX_VALUE : limits.sampleBytes(size));

@@ -54,6 +54,9 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
       return integerDigits < LONG_COUNT_MARKER ? FIRST_WORD_DIGITS : LARGE_FIRST_WORD_DIGITS;
     }
 
+    /// Returns the 64-bit word at `index` of the encoding. The first word starts with the sign bit
+    /// and the count of integer digits, so it has room for only 14 digits, or 8 with a long count.
+    /// Each later word holds 16 digits.
     long word(byte[] bytes, int index) {
       if (index == 0 && count == 0) {
         return POSITIVE << (FIRST_WORD_DIGITS * DIGIT_BITS);
@@ -145,6 +148,8 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
     return lowest == 0 || lowest == DIGIT_MASK;
   }
 
+  /// Returns the index of the first word in which the numbers of two lines differ, or -1 if they
+  /// are equal. `one` and `other` are the offsets at which the lines start.
   @Override
   public int difference(byte[] bytes, int one, int other, int index) {
     Digits a = number(bytes, one);

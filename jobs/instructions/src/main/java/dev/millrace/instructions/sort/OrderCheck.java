@@ -56,6 +56,8 @@ final class OrderCheck {
     }
     long inputBytes = segment.offset() + segment.lengthBytes();
     int longest = (int) Math.min(limits.longestLineBytes(), inputBytes);
+    // Make room for two lines with their terminators, the padding that `LineEnds` may read past the
+    // last line, and one read.
     int neededBytes =
         2 * (longest + 1) + LineEnds.SPARE_BYTES + (int) Math.min(READ_BYTES, inputBytes);
     try (SortMemory.Grant grant = sortMemory.take(neededBytes, neededBytes, context)) {
@@ -79,6 +81,8 @@ final class OrderCheck {
     return new Result(lines, Optional.empty());
   }
 
+  /// Compares the current line with the previous one. [LineOrder] encodes a line's sort keys as a
+  /// sequence of 64-bit words, so the first word that differs decides. `END` means that none does.
   private boolean outOfOrder() {
     int found = order.firstDifference(memory, previous, start, LineOrder.FIRST);
     if (found == LineOrder.END) {
@@ -93,6 +97,8 @@ final class OrderCheck {
   private int next(int from) {
     previous = start;
     start = from;
+    // The search returns `filled` if it finds no terminator. Then read more, and search only the
+    // new bytes. `read` may move the lines, so the scanned length is kept relative to `start`.
     int at = order.ends().next(memory, start, filled);
     while (at == filled) {
       int scannedBytes = filled - start;

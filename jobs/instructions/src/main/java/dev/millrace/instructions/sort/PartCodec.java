@@ -24,6 +24,8 @@ import java.util.List;
 ///   whether it is the whole key (1)  the other words (8 each)
 /// ```
 ///
+/// A part's `group` identifies the merge that wrote it (see [SortedPart]).
+///
 /// Format 1 is for plain lines. Format 2 is for [CountedLines], in which repeated lines are stored
 /// once with a count. In format 2, each size and offset is followed by 8 more bytes, which hold the
 /// corresponding size or offset in the expanded text.

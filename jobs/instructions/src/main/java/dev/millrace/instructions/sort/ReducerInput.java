@@ -11,7 +11,11 @@ import java.util.Optional;
 
 /// Supplies the input of a map-reduce job's reduce command. The sorted lines arrive as
 /// [CountedLines], in which repeated lines are stored once with a count, and this class expands
-/// them back into plain lines. It also tracks the most frequent key. Not thread-safe.
+/// them back into plain lines. Not thread-safe.
+///
+/// It also tracks the most frequent *key*, the text before a line's first separator. One run of the
+/// command reads all lines of a key, so a very frequent key is reported to the user, for example
+/// when the command exceeds a limit.
 final class ReducerInput implements KeySorter.Lines {
   /// Keys with fewer lines than this are not reported.
   private static final long MIN_REPORTED_LINES = 10_000;
@@ -27,8 +31,12 @@ final class ReducerInput implements KeySorter.Lines {
   private final byte[] buffer;
   private final byte separator;
   private int filled;
+
+  // The key of the current line, and how many lines have had it so far.
   private byte[] key = {};
   private long keyLines;
+
+  /// The most frequent key before the current one, if it has enough lines to be reported.
   private Optional<Key> frequent = Optional.empty();
 
   ReducerInput(RunMerge lines, byte[] buffer, byte separator) {

@@ -22,9 +22,17 @@ final class RunReader {
   private final int memoryFrom;
   private final int memoryTo;
   private List<Slice> slices = List.of();
+
+  /// The index in `slices` of the slice that is being read.
   private int slice;
+
+  /// The offset of the next byte to read, in the output of that slice's task.
   private long position;
+
   private int maxReadBytes;
+
+  // The remaining fields are indexes into `memory`. The previous line is at `previous..start`, the
+  // current line at `start..end`, and the bytes that have been read ahead at `end..filled`.
   private int filled;
   private int previous;
   private int start;
@@ -62,6 +70,8 @@ final class RunReader {
     previous = start;
     start = end;
     int at = ends.next(memory, start, filled);
+    // `ends.next` returns `filled` if it finds no line end. In that case read more, and resume the
+    // search where it stopped. Reading may move the buffered bytes, so count from `start`.
     while (at == filled) {
       int scannedBytes = filled - start;
       if (!read()) {
@@ -95,6 +105,7 @@ final class RunReader {
     return position - (filled - start);
   }
 
+  /// Appends more bytes at `filled`. Returns false if all slices have been read.
   private boolean read() {
     while (slice < slices.size() && position == slices.get(slice).to()) {
       slice++;
@@ -127,7 +138,10 @@ final class RunReader {
   }
 
   /// Returns the size of the next read: as much as fits, shortened where possible to end at the
-  /// boundary of a storage frame.
+  /// boundary of a storage frame (a block of `Limits.FRAME_BYTES`). The last read of a slice is not
+  /// shortened, and neither is a read that wouldn't cross a boundary.
+  ///
+  /// @param left the number of unread bytes in the current slice
   private int nextReadBytes(long left) {
     int maxLength = (int) Math.min(left, Math.min(maxReadBytes, memoryTo - filled));
     int beyondFrame = (int) ((position + maxLength) % Limits.FRAME_BYTES);

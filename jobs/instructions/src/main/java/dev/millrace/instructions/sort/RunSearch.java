@@ -56,6 +56,8 @@ final class RunSearch {
     }
     long from = 0; // all lines that begin before this offset are before the prefix
     long boundary = part.sizeBytes(); // no line from this offset on is before the prefix
+    // A sample holds only the start of its line's key. If that start is shorter than `prefix` and
+    // agrees with it, the line could be on either side. Neither branch applies to such a sample.
     for (Sample sample : part.samples()) {
       if (sample.prefix().isBefore(prefix)) {
         from = sample.offset();
@@ -85,6 +87,8 @@ final class RunSearch {
         : boundary;
   }
 
+  /// Scans the lines that begin before the offset `to`, and returns the offset of the first one
+  /// that is not before `prefix`. Returns empty if all of them are before it.
   private Optional<Long> lowerBoundInWindow(Place place, LinePrefix prefix, Slice lines, long to) {
     reader.begin(List.of(lines), windowBytes);
     while (reader.next() && offset(place) < to) {

@@ -7,21 +7,34 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Writes sorted lines through a buffer, and samples them so that the next stage can choose range
-/// boundaries. Used by a single task.
+/// Writes one task's sorted lines in a distributed merge sort. It also samples the lines at regular
+/// intervals, so that the next stage can divide its merges into key ranges without reading them. A
+/// sample holds the first *words* of a line's sort key, which is encoded as 64-bit numbers. Used by
+/// a single task.
 final class RunWriter implements LineSink {
   private final OutputStream output;
   private final byte[] buffer;
   private final LineOrder order;
+
+  /// Whether repeated lines are stored once, with a count (see [CountedLines]).
   private final boolean counted;
+
   private final long sampleBytes;
   private final List<Sample> samples = new ArrayList<>();
   private LinePrefix lastSample = LinePrefix.NONE;
   private int bufferedBytes;
   private long writtenBytes;
+
+  /// The size of the text that the lines so far represent. It differs from `writtenBytes` only if
+  /// the lines are `counted`.
   private long textBytes;
+
   private long lines;
+
+  /// The value of `textBytes` at which the next sample is due.
   private long nextSample;
+
+  /// The length of the longest line, without its terminator.
   private int longest;
 
   /// @param buffer the output buffer

@@ -125,6 +125,8 @@ final class SortArguments {
     if (!keyed || !(stable || unique)) {
       order.add(new Directed(new LineKey(ends), globalOptions.descending()));
     }
+    // Of lines that still compare as equal, `-u` keeps the first and `-s` keeps the input order.
+    // Otherwise whole lines were compared, so equal lines are identical (`SAME`) and need no rule.
     Ties ties = unique ? Ties.FIRST_ONLY : keyed && stable ? Ties.INPUT_ORDER : Ties.SAME;
     return new LineOrder(ends, order, ties);
   }

@@ -88,6 +88,8 @@ record SortCall(LineOrder order, SortLimits limits, SortMemory memory) implement
     int last = 0;
     for (int from = 0; from < entries.count(); from += BATCH_LINES) {
       int count = Math.min(entries.count() - from, BATCH_LINES);
+      // Search each line's first eight bytes for its end. `endsFrom` is where that search will
+      // continue. An omitted line has the start -1 (`LEFT_OUT`), so index 0 is read instead.
       for (int i = 0; i < count; i++) {
         endsFrom[i] = ends.nextInEightBytes(bytes, Math.max(0, entries.start(from + i)));
       }

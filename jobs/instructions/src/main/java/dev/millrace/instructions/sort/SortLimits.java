@@ -4,9 +4,12 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
 import dev.millrace.base.Limits;
 
-/// The size limits of a sort. A job's merge plan depends on all of them except `longestLineBytes`.
-/// They must therefore be the same on every node that runs the job's tasks, and each time the plan
-/// is computed.
+/// The size limits of the `sort` instruction, an external merge sort. It first sorts the input in
+/// *blocks* that fit in memory, and writes each block as a *run* of sorted lines. It then merges
+/// the runs in parallel: each task merges one *range* of keys, which it reads from every run.
+///
+/// A job's merge plan depends on all the limits except `longestLineBytes`. They must therefore be
+/// the same on every node that runs the job's tasks, and each time the plan is computed.
 ///
 /// @param longestLineBytes the maximum line length; longer lines are rejected
 /// @param stepBytes the minimum size of a read from a sorted run
@@ -35,7 +38,8 @@ record SortLimits(
           512 * ByteUnits.KIB);
 
   /// The number of key ranges, and so of tasks, into which a merge is divided if the range size
-  /// limits allow. This gives each slot on a few machines a few tasks.
+  /// limits allow. On a few machines, this gives a few tasks to each slot (the capacity to run one
+  /// task at a time).
   static final int PREFERRED_RANGES = 16;
 
   /// The minimum number of samples per sorted run. A short run is therefore sampled more densely
@@ -57,7 +61,9 @@ record SortLimits(
     return 2 * (longestBytes + 1) + stepBytes;
   }
 
-  /// The least memory for sorting a block of the longest lines, from an input of `inputBytes`.
+  /// The minimum memory for sorting a block from an input of `inputBytes`. It must hold the longest
+  /// possible line with its line break, two of the [Entries] that index a block's lines, and the
+  /// padding after the last line.
   int minBlockBytes(long inputBytes) {
     int longest = (int) Math.min(longestLineBytes, inputBytes);
     return longest + 1 + 2 * Entries.BYTES + LineEnds.SPARE_BYTES;

@@ -1,8 +1,13 @@
 package dev.millrace.instructions.sort;
 
-/// The sort key that compares a range of the line as text. The text is encoded as 64-bit words by
-/// [TextWords].
+/// The sort key that compares a range of the line as text. [TextWords] packs the text into 64-bit
+/// numbers, called *words*, so that comparing two lines' words in order compares their text.
 ///
+/// In all methods, `bytes` holds many lines, and a line is identified by the offset at which it
+/// starts (`start`, `one` or `other`).
+///
+/// @param ends finds the end of a line
+/// @param range finds the part of a line that is compared, as selected with `sort -k`
 /// @param fold whether lower case counts as upper case
 record TextKey(LineEnds ends, KeyRange range, boolean fold) implements SortKey {
   @Override

@@ -1,7 +1,8 @@
 package dev.millrace.instructions.sort;
 
-/// Encodes text as 64-bit sort words. A word holds seven bytes of text, with the first in the most
-/// significant position. Its lowest byte says how many of those bytes are text.
+/// Encodes text as a sequence of 64-bit numbers (*words*), so that sorting can compare seven bytes
+/// of text with one integer comparison. A word holds up to seven bytes of text, with the first in
+/// the most significant position. Its lowest byte says how many of those bytes are text.
 ///
 /// ```
 /// "abc"        a b c 0 0 0 0 3
@@ -19,6 +20,8 @@ final class TextWords {
   private static final int MORE_TEXT_FOLLOWS = 8;
   private static final long COUNT_MASK = 0xff;
 
+  // Constants for `upperCase`. Every byte of `LineEnds.HIGH_BITS` is 0x80, and every byte of
+  // `LineEnds.LOW_BITS` is 0x01, so multiplying by the latter repeats a value in all eight bytes.
   private static final long LOW_SEVEN_BITS = ~LineEnds.HIGH_BITS;
   private static final long FROM_A = LineEnds.LOW_BITS * (128 - 'a');
   private static final long AFTER_Z = LineEnds.LOW_BITS * (128 - 'z' - 1);
@@ -44,7 +47,8 @@ final class TextWords {
     return (Long.reverseBytes(eight) & ~(-1L >>> (Byte.SIZE * count))) | count;
   }
 
-  /// Encodes the word that starts at `from`, in a text that ends before `to`.
+  /// Encodes the word that starts at `from`, in a text that ends before `to`. It always reads eight
+  /// bytes, so the array must have padding after its last text.
   ///
   /// @param fold whether lower case counts as upper case
   static long wordAt(byte[] bytes, int from, int to, boolean fold) {
@@ -56,7 +60,9 @@ final class TextWords {
     return left > BYTES ? fullWord(eight) : lastWord(eight, left);
   }
 
-  /// Converts eight bytes at once. For b < 128, the top bit of `b + (128 - n)` is set when b >= n.
+  /// Converts eight bytes to upper case at once. For b < 128, the top bit of `b + (128 - n)` is set
+  /// when b >= n. `letters` uses that test to set the top bit of each byte from `a` to `z`. Shifted
+  /// down, that bit becomes 0x20, the difference between lower and upper case.
   private static long upperCase(long eight) {
     long low = eight & LOW_SEVEN_BITS;
     long letters = (low + FROM_A) & ~(low + AFTER_Z) & ~eight & LineEnds.HIGH_BITS;

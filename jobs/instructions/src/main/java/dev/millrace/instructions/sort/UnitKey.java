@@ -4,9 +4,13 @@ package dev.millrace.instructions.sort;
 /// and the unit first, and then the number, whatever its size. So both `1023K` and `1025K` come
 /// before `1M`. The unit of a zero is ignored.
 ///
-/// Like every [SortKey], it is encoded as 64-bit *words*. The first word is the unit, which is
-/// negated for a negative number. The words of the number follow.
+/// Like every [SortKey], it is encoded as a sequence of 64-bit *words*, and two lines are ordered
+/// by the first word in which they differ. Word 0 holds the rank of the unit, which is negated for
+/// a negative number: 2 for `5M`, 0 for `5`, and -2 for `-5M`. The words of `number` follow, so its
+/// word `i` is word `i + 1` of this key.
 ///
+/// @param ends finds the end of a line
+/// @param range selects the part of the line that is compared
 /// @param number the key of the number before the unit
 /// @param fold whether lower case counts as upper case. Then `m` is a unit; `k` always is
 record UnitKey(LineEnds ends, KeyRange range, NumberKey number, boolean fold) implements SortKey {
@@ -15,10 +19,11 @@ record UnitKey(LineEnds ends, KeyRange range, NumberKey number, boolean fold) im
   /// Added to the unit's rank, so that the word for a negated unit is still positive.
   private static final int UNIT_BIAS = 16;
 
+  /// How far the rank is shifted left in the unit word, to make room for `NOT_LAST`.
   private static final int RANK_SHIFT = 4;
 
-  /// Low bits that never occur in the last word of a number, so that the unit word is not mistaken
-  /// for a last word.
+  /// The lowest four bits of the unit word. A word is recognized as the last one of its key if
+  /// these bits are all zeros or all ones, so the unit word uses another value.
   private static final long NOT_LAST = 8;
 
   private long unitWord(byte[] bytes, int start) {
@@ -66,6 +71,8 @@ record UnitKey(LineEnds ends, KeyRange range, NumberKey number, boolean fold) im
     return number.isLast(word);
   }
 
+  /// Appends this key's words to the `count` words in `target`, as far as they fit, and returns the
+  /// new count.
   @Override
   public int words(byte[] bytes, int start, long[] target, int count) {
     target[count] = unitWord(bytes, start);
@@ -74,6 +81,8 @@ record UnitKey(LineEnds ends, KeyRange range, NumberKey number, boolean fold) im
         : number.words(bytes, start, target, count + 1);
   }
 
+  /// Compares the lines that start at `one` and `other`, from word `index` on. Returns the index of
+  /// the first word in which they differ, or -1 if their keys are equal.
   @Override
   public int difference(byte[] bytes, int one, int other, int index) {
     if (index == 0 && unitWord(bytes, one) != unitWord(bytes, other)) {

@@ -13,14 +13,21 @@ import java.util.function.IntConsumer;
 import java.util.function.IntUnaryOperator;
 
 /// A Landlock ruleset that denies every kind of access that its ABI version can control, unless a
-/// rule explicitly allows it. See landlock(7) and `linux/landlock.h`.
+/// rule explicitly allows it. Landlock is the Linux feature with which an unprivileged process can
+/// restrict itself. See landlock(7) and `linux/landlock.h`.
 final class Landlock implements AutoCloseable {
+  // The numbers of the three Landlock system calls.
   private static final int CREATE_RULESET = 444;
   private static final int ADD_RULE = 445;
   private static final int RESTRICT_SELF = 446;
+
   private static final int GET_VERSION = 1;
   private static final int PATH_BENEATH = 1;
+
+  /// The first ABI version with *scopes*, which block signals and abstract Unix sockets to
+  /// processes outside the sandbox.
   private static final int SCOPES_ABI = 6;
+
   private static final int O_PATH = 010000000;
 
   private static final long EXECUTE = 1;

@@ -18,8 +18,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// The main class of the *launcher*, a small helper JVM that starts sandboxed programs for the node
-/// on machines without namespaces. It runs one program after another, each in a Landlock domain of
-/// its own. See decision 212.
+/// on machines without namespaces. It runs one program after another, each in a domain of its own
+/// in Landlock, the Linux feature with which a process restricts its own access to files. See
+/// decision 212.
 ///
 /// The launcher adopts orphans, so its descendants are exactly the processes of the current
 /// program. It kills them when the program exits, and when its own standard input closes because
@@ -39,7 +40,11 @@ public final class LauncherMain {
   private static final int SIGKILL = 9;
   private static final int ANY_CHILD = -1;
   private static final int WNOHANG = 1;
+
+  /// The `waitpid` flag `__WALL`, which waits for all children, however they were created.
   private static final int WALL = 0x4000_0000;
+
+  /// The pause between two rounds of `killAll`.
   private static final long SWEEP_NANOS = 200_000;
 
   private final DataOutputStream out =
@@ -113,6 +118,8 @@ public final class LauncherMain {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment word = arena.allocate(JAVA_INT);
       int reaped;
+      // `Native.call` returns the negated `errno` on failure. Keep waiting after reaping an orphan,
+      // and after an interrupted call.
       do {
         reaped = Native.call("waitpid", ANY_CHILD, word.address(), WALL);
       } while (reaped != program && (reaped > 0 || reaped == -Native.EINTR));

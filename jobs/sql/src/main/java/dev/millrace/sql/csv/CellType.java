@@ -13,7 +13,8 @@ enum CellType {
   TIMESTAMPTZ,
   VARCHAR;
 
-  /// Returns the narrowest type that can hold the values of both types.
+  /// Returns the narrowest type that can hold the values of both types. For example, `DATE` and
+  /// `TIMESTAMP` give `TIMESTAMP`. Mixing values with and without a time zone gives `VARCHAR`.
   CellType commonType(CellType other) {
     if (this == other || other == UNKNOWN) {
       return this;

@@ -28,7 +28,9 @@ final class Cells {
   static final String ISO_TIMESTAMP = ISO_DATE + "[T ]" + ISO_TIME;
   static final String ISO_ZONE = "(?:Z|[-+]\\d\\d(?::?\\d\\d)?)";
 
+  /// A DOUBLE holds every integer with up to this many digits exactly.
   private static final int DOUBLE_DIGITS = 15;
+
   private static final int MAX_CHARS = 64;
   private static final Pattern WITH_POINT = numbers("\\.", ",");
   private static final Pattern WITH_COMMA = numbers(",", ".");
@@ -43,6 +45,8 @@ final class Cells {
   /// consistent groups of three digits, as in `1,234.5` or `1 234.5`, but not a leading zero as in
   /// `007`.
   private static Pattern numbers(String decimalMark, String group) {
+    // The parts are a sign, a lookahead that requires a digit, the integer part, the fraction and
+    // the exponent. Group 1 is the first thousands separator, which all later ones must repeat.
     return Pattern.compile(
         "[-+−]?(?="
             + decimalMark
@@ -101,6 +105,7 @@ final class Cells {
         return false;
       }
     }
+    // The integer part needs at least one digit, and no leading zero: `0.5` passes, but `05` fails.
     int digits = (point < 0 ? cell.length() : point) - first;
     return digits == 1 || (digits > 1 && cell.charAt(first) != '0');
   }
@@ -120,6 +125,7 @@ final class Cells {
     if (number.indexOf('.') >= 0) {
       return CellType.DOUBLE;
     }
+    // An integer with fewer than 19 digits always fits into 64 bits, so it needn't be parsed.
     return number.length() < 19 || new BigInteger(number).bitLength() < Long.SIZE
         ? CellType.BIGINT
         : CellType.VARCHAR;

@@ -271,6 +271,7 @@ public final class CsvTable {
         Long.MAX_VALUE,
         line -> {
           for (int i = 0; i < positions.length; i++) {
+            // The position of the table's column `i` in this file, or -1 if the file lacks it.
             int at = positions[i];
             String cell =
                 at < 0

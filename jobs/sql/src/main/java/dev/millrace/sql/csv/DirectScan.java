@@ -126,8 +126,10 @@ final class DirectScan {
           // A column can be DOUBLE in the table although this file's sample had only integers. The
           // file's decimal mark is then unknown, so a later fraction must fail the scan.
           //
-          // Otherwise, the string comparisons with '1' and '00' reject codes with a leading zero,
-          // such as `007`.
+          // Otherwise, the value must be below 2^53 or be written with a decimal mark or an
+          // exponent, so that a long integer isn't rounded. The string comparisons reject codes
+          // with a leading zero: `007` sorts between '00' and '1', whereas `0` and `0.5` sort
+          // before '00'.
           case DOUBLE ->
               format.type() != CellType.DOUBLE
                   ? "TRY_CAST($c AS BIGINT)::VARCHAR = $c AND " + EXACT
@@ -140,6 +142,9 @@ final class DirectScan {
           case TIMESTAMP -> matching(Cells.ISO_TIMESTAMP + "|" + Cells.ISO_DATE);
           case TIMESTAMPTZ -> matching(Cells.ISO_TIMESTAMP + Cells.ISO_ZONE);
         };
+    // A cell that doesn't fit fails the scan, unless it is empty, a NULL marker such as `NA`, or
+    // infinity in a DOUBLE column. A column of UNKNOWN type, which had no values in the first rows,
+    // is read as text, so it keeps a NULL marker as written.
     String infinite = type == CellType.DOUBLE ? " WHEN isinf($v) AND $c ILIKE '%inf%' THEN $v" : "";
     String missing = type == CellType.UNKNOWN ? "$c" : "NULL";
     return "CASE WHEN %s THEN $v WHEN $c IS NULL OR %s THEN %s%s ELSE %s END"
@@ -152,6 +157,10 @@ final class DirectScan {
 
   /// Returns a condition that raises an error on an empty row, a repeated header, a footer or a
   /// totals row, regardless of which columns the query uses.
+  ///
+  /// A data row must pass two tests. It must have cells in the first two columns that were never
+  /// empty in the first rows (or in the only such column). Also, its first cell must not be one of
+  /// the `labels`, which are the words that begin a totals row, and the header's first name.
   private static String dataRowCondition(FileSurvey survey) {
     List<String> filled =
         IntStream.range(0, survey.columns().size())

@@ -143,9 +143,12 @@ record FileSurvey(
       lastRow = cells;
     }
 
-    /// Whether the last row looks like a total or a footer. That is so if it begins with a label
-    /// such as `Total`, if it holds only values and is the only row with an empty first cell, or if
-    /// it consists of a single text in the first column.
+    /// Whether the last row looks like a total or a footer, which it does in any of these cases:
+    ///
+    /// - It is the only row with an empty first cell, and it holds only numbers or times.
+    /// - Its first non-empty cell is a label such as `Total`.
+    /// - The table has several columns, but the row has just a text in the first. That text must
+    ///   either contain a space, or be the only text in a column of numbers or dates.
     boolean endsWithFooter() {
       boolean hasOnlyFirstCell = columns.size() > 1 && TableStart.filledWidth(lastRow) == 1;
       boolean isUnlabelledTotals =

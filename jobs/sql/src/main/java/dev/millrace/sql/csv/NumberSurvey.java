@@ -39,8 +39,13 @@ final class NumberSurvey {
 
   private CellType typeIfPointIsMark = CellType.UNKNOWN;
   private CellType typeIfCommaIsMark = CellType.UNKNOWN;
+
+  /// Whether an unclear number contains a point, as `12.500` does.
   private boolean unclearPoint;
+
+  /// Whether an unclear number contains a comma, as `12,500` does.
   private boolean unclearComma;
+
   private boolean hasGroupsIfPointIsMark;
   private boolean hasGroupsIfCommaIsMark;
   private boolean plus;
@@ -145,6 +150,7 @@ final class NumberSurvey {
   /// the file's other columns and the remaining files.
   Optional<Character> mark(Marks others) {
     if (!isUnclear()) {
+      // If no cell depends on the mark, as in a column of plain integers, either mark will do.
       return points.count() + commas.count() == 0 ? Optional.of('.') : provenDecimalMark();
     }
     if (others.inSameSeparatorFiles().size() == 1) {
@@ -162,6 +168,8 @@ final class NumberSurvey {
           separator.equals(",") || (!commaElsewhere && (pointElsewhere || !separator.equals(";")));
       return pointIsLikely ? Optional.of('.') : Optional.empty();
     }
+    // The unclear numbers have commas, as in `12,500`. Decide only if another column of this file
+    // has a known mark, and all the evidence agrees.
     if (others.inFile().isEmpty() || commaElsewhere == pointElsewhere) {
       return Optional.empty();
     }

@@ -33,6 +33,9 @@ record TableColumn(
   ///
   /// @param formats the column's format in each file that has values in it, by file name
   TableColumn withConflictChoice(Map<String, ColumnFormat> formats, TypeConflict.Choice choice) {
+    // If every file has dates or timestamps and their types still couldn't be merged, only some of
+    // them give time zones. Converting would then change the values of the files without zones.
+    // Otherwise, it would change the values of the files that have long integers.
     boolean mixesTimeZones = mixed && formats.values().stream().allMatch(it -> it.type().hasDate());
     Predicate<ColumnFormat> wouldChangeValues =
         mixesTimeZones
@@ -48,6 +51,8 @@ record TableColumn(
     if (conflictQuestion.isEmpty()) {
       return this;
     }
+    // `ASK` makes a query that reads the column stop with the question. `TEXT` avoids the loss by
+    // reading it as text. `CONVERT` accepts the loss, but keeps any question about a file's format.
     CellType common = mixesTimeZones ? CellType.TIMESTAMPTZ : type;
     return switch (choice) {
       case ASK -> new TableColumn(name, common, files, false, conflictQuestion);

@@ -44,6 +44,7 @@ public final class EngineProcess {
       throws IOException {
     List<String> command = new ArrayList<>(List.of(JAVA.split(" ")));
     command.addAll(List.of("-cp", "/program/lib/*", EngineMain.class.getName()));
+    // The remaining arguments are DuckDB settings, each given as a name followed by its value.
     DISABLED_SETTINGS.forEach(setting -> command.addAll(List.of(setting, "false")));
     long memoryBytes = Math.max(ByteUnits.MIB, (limits.memoryBytes() - OVERHEAD_BYTES) * 3 / 4);
     command.addAll(List.of("memory_limit", memoryBytes + "B"));

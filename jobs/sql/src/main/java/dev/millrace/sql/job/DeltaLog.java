@@ -161,10 +161,11 @@ final class DeltaLog {
   private boolean logSelectsFiles(
       String root, List<Source> files, Snapshot snapshot, boolean wholeHistory) {
     StoredName name = table.name();
-    // The log applies in two cases. In the first, its history is incomplete, but the name starts at
-    // the table's folder or above it, so it doesn't single out a subfolder. In the second, some
-    // matching file evidently belongs to the table: it is part of the log, is in the table's folder
-    // or a partition folder, or is in a subfolder that the log mentions.
+    // The log applies in either of two cases:
+    // - Its history is incomplete, but the name in the query doesn't single out a subfolder,
+    //   because it starts at the table's folder or above it.
+    // - Some matching file evidently belongs to the table. It is part of the log, is in the table's
+    //   folder or a partition folder, or is in a subfolder that the log mentions.
     if ((!wholeHistory
             && !name.isInputsPlaceholder()
             && root.startsWith(name.labelPrefix() + name.folder()))
@@ -372,6 +373,9 @@ final class DeltaLog {
     return DeltaNames.decode(file.path("path").asText());
   }
 
+  /// Fails if reading a data file without its `add` action would give wrong rows. That is the case
+  /// if a *deletion vector* marks some of its rows as deleted, or if its path lacks a `column=`
+  /// folder for one of its partition values.
   private static void requireReadableAsPlainParquet(String root, JsonNode added) {
     if (added.hasNonNull("deletionVector")) {
       throw unreadable(root, "this Delta table has deletion vectors");

@@ -61,7 +61,9 @@ final class JsonTable {
       "CASE WHEN strlen($) > 15 AND regexp_full_match($, '-?\\d+') THEN printf('%.0f', $::DOUBLE) <> $"
           + " AND rtrim(regexp_replace($::DOUBLE::VARCHAR, '\\.|e.*', '', 'g'), '0') <> rtrim($, '0') END";
 
+  /// The user's answer (`--answer types=…`) to type conflicts, or `ASK` if there is none.
   private final TypeConflict.Choice choice;
+
   private final Engine engine;
   private final String scratch;
 
@@ -163,6 +165,7 @@ final class JsonTable {
       pendingNotes.forEach(notes);
       return List.of(singlePart);
     }
+    // Group the files by their schema, which maps the path of each field to the name of its type.
     Map<Map<List<String>, String>, List<String>> byKinds = new LinkedHashMap<>();
     for (String file : all) {
       String call = readJsonCall(List.of(file), Optional.empty(), "");
@@ -209,7 +212,8 @@ final class JsonTable {
     List<Column> columns = engine.describe(readJsonCall(files, Optional.empty(), ""));
     SqlType rows = SqlType.ofRows(columns);
     headers.add(columns.stream().map(Column::name).toList());
-    // DuckDB infers the type JSON for a field whose values have no common type.
+    // DuckDB infers the type JSON for a field whose values have no common type. A column is also
+    // mixed if it holds ISO times in some files and other text in others.
     hasMixedTypes |=
         rows.kinds().containsValue("JSON")
             || columns.stream().anyMatch(it -> isoFlagsAcrossFiles(it, files).size() > 1);

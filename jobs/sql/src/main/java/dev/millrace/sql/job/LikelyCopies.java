@@ -25,8 +25,8 @@ final class LikelyCopies {
           "(?i)^copy of |(?:[._]| - | |-)(?:bak|bkp?|backup|copy|kopie|copie)(?:[-_. ]?\\(?\\d[-\\d]*\\)?)?(?=\\.|$)"
               + "|\\.(?:old|orig|save|prev|[ct]sv|xlsx|jsonl?|ndjson|parquet|gz|zst|bz2)(?=\\.|$)");
 
-  /// Matches numbering and similar suffixes. Rotated logs and repeated downloads also have these,
-  /// so the files' contents are compared as well.
+  /// Matches numbering and similar suffixes, as in `a (1).csv`, `a_old.csv` and `a.csv.1`. Rotated
+  /// logs and repeated downloads also have these, so the files' contents are compared as well.
   private static final Pattern NUMBERED =
       Pattern.compile(
           "(?i)(?: ?\\(\\d+\\)|[-_ ](?:old|orig))(?=\\.\\w+$)|(?<=\\.(?:[ct]sv|txt|xlsx|jsonl?|parquet))\\W.*");

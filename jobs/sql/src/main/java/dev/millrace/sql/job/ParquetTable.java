@@ -39,6 +39,9 @@ final class ParquetTable {
   private final Engine engine;
   private final TableFiles table;
   private final RenamedColumns renamed;
+
+  /// Groups the files by their types. Each key maps the path of every column and nested field to
+  /// its type.
   private final Map<Map<List<String>, String>, List<Member>> filesByColumnTypes =
       new LinkedHashMap<>();
 

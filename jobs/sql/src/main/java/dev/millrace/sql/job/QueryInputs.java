@@ -81,7 +81,8 @@ final class QueryInputs {
 
   /// Returns the sorted labels of the files that a name matches but that were written by `millrace
   /// analyse`. Such results are excluded if the name also matches other files, because they repeat
-  /// the rows of the analysed recordings.
+  /// the rows of the analysed recordings. Temporary files don't count as other files. Results are
+  /// never excluded if the name explicitly asks for them or refers to a single file.
   Set<String> excludedAnalysisResults(StoredName name) {
     List<String> labels = matching(name).map(Input::name).toList();
     Set<String> results = new TreeSet<>();

@@ -99,6 +99,8 @@ final class QueryRun {
             TableFiles.leftOutNote(results, "an analysis wrote it: specify the file to read it")
                 .ifPresent(notes::add));
     engine.execute("BEGIN");
+    // Files that the query passes directly to `read_parquet` get no view. That function ignores
+    // Delta Lake logs, so refuse files that no longer belong to their Delta table.
     for (StoredName name : text.rawParquet()) {
       views.requireCurrentFiles(name, inputs.findFiles(name), inputs.all());
     }

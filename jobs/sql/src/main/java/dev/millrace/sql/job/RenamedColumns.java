@@ -72,6 +72,10 @@ final class RenamedColumns {
   /// Reports the renamed columns, and returns the query for the table's rows. If one file has `t,
   /// T` and another has `T, t` or only `T`, their values would be mixed up, so the query raises an
   /// error when those columns are used.
+  ///
+  /// @param rows the SQL query that reads the table, which is returned unchanged if no column is
+  ///   ambiguous
+  /// @param notes receives a message for the user about each renamed column
   String guardAmbiguousColumns(String table, String rows, Consumer<String> notes) {
     Map<String, String> mixed = new TreeMap<>();
     columns.forEach((nameInFile, name) -> {

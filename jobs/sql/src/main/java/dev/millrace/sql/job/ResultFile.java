@@ -38,6 +38,8 @@ final class ResultFile {
     this.engine = engine;
   }
 
+  /// Runs the query, and writes its result to the scratch file. Columns are selected by position:
+  /// `#1` is DuckDB's name for the first one.
   void compute(String statement) throws IOException {
     String rows = "(" + statement + ")";
     columns = engine.describe(rows);
@@ -45,6 +47,7 @@ final class ResultFile {
         IntStream.range(0, columns.size())
             .mapToObj(i -> cell("#" + (i + 1), columns.get(i)) + " AS " + heading(columns.get(i)))
             .collect(joining(", "));
+    // The `TABLE` format shows only the first rows. One extra row tells the reader that more exist.
     String limit =
         query.format() == ResultFormat.TABLE
             ? " LIMIT " + (ResultTable.maxRows(columns.size()) + 1)
@@ -53,6 +56,8 @@ final class ResultFile {
         "COPY (SELECT %s FROM %s%s) TO '%s' (%s)".formatted(cells, rows, limit, PATH, options()));
   }
 
+  /// Copies the result to the output. The `TABLE` format is CSV that begins with a line of column
+  /// names and a line of column types.
   void copyTo(OutputStream output) throws IOException {
     if (query.format() == ResultFormat.TABLE) {
       output.write((line(Column::name) + line(Column::type)).getBytes(UTF_8));
@@ -90,6 +95,7 @@ final class ResultFile {
   private String cell(String value, Column column) {
     String template =
         switch (query.format()) {
+          // For a spreadsheet, put an apostrophe before text that would be taken for a formula.
           case CSV, TSV ->
               forSpreadsheet() && !column.numeric()
                   ? "regexp_replace($::VARCHAR, '" + FORMULA + "', '''\\0')"

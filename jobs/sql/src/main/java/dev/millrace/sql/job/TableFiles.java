@@ -55,8 +55,9 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
   List<Source> dataFiles(List<Source> found, DeltaLog delta) throws IOException {
     List<Source> files = new ArrayList<>(found);
     leaveOut(files, file -> isAnswered(file.name(), "skip"), "you chose to skip it");
-    // Transaction logs are ignored if the query names a single file, or asks for the log files
-    // themselves.
+    // Look for transaction logs: a Delta Lake log selects the table's current files, and any other
+    // kind of log is an error. This step is skipped if the query names a single file, or asks for
+    // the log files themselves.
     if ((found.size() > 1 || !name.keys().single())
         && !name.text().matches("(?s).*/(?:_delta_log|metadata)/[^/]*")) {
       files = new ArrayList<>(delta.currentFiles(files));
@@ -76,6 +77,7 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
             file -> name.matchesTemporaryFile(file.name()),
             "the name is hidden or temporary");
     leaveOut(files, file -> file.sizeBytes() == 0, "it is empty");
+    // Documents such as READMEs are left out only if some other file remains.
     if (!files.stream().allMatch(this::isDocument)) {
       leaveOut(files, this::isDocument, "it is not a table");
     }

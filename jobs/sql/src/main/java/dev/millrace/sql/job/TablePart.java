@@ -15,9 +15,12 @@ import java.util.Set;
 ///   query with a question for the user
 record TablePart(String file, String select, Set<String> doubted) {
   /// Packs files into a small number of groups, such that each column or nested field has only one
-  /// type within a group.
+  /// type within a group. Files join the first group that they don't contradict, even if they have
+  /// other columns. For example, files with the columns `(a BIGINT)` and `(a BIGINT, b DATE)` share
+  /// a group, but a file with `(a VARCHAR)` starts a new one.
   ///
-  /// @param files the files, keyed by the [SqlType#kinds] of their rows
+  /// @param files the files, keyed by their schema ([SqlType#kinds]). A schema maps the path of
+  ///   each column or nested field to the name of its type
   static <T> List<List<T>> groups(Map<Map<List<String>, String>, List<T>> files) {
     List<Map<List<String>, String>> kinds = new ArrayList<>();
     List<List<T>> groups = new ArrayList<>();

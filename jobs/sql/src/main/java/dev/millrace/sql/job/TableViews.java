@@ -48,6 +48,7 @@ final class TableViews {
   private final List<RenamedColumns> renamings = new ArrayList<>();
   private final Set<String> withFilename = new HashSet<>();
 
+  /// @param answers the user's `--answer` options, which say how to read ambiguous files
   /// @param sampling whether the types of large CSV files may be inferred from their first rows
   /// @param notes receives notes for the user about how the files were read
   TableViews(Engine engine, Answers answers, boolean sampling, Consumer<String> notes) {
@@ -128,7 +129,12 @@ final class TableViews {
     }
   }
 
-  /// The expression that turns a [StoredName#enginePath] back into the name that the user knows.
+  /// Returns the SQL expression for the `filename` column. It turns the path under which DuckDB
+  /// reads a file ([StoredName#enginePath]) back into the name that the user knows. For example,
+  /// the local file `data/a.csv` is read as `mr://_/data/a.csv`. The path of a file in a bucket
+  /// needs no change.
+  ///
+  /// @param path the quoted name of the column that holds DuckDB's path
   private static String label(StoredName name, String path) {
     if (name.local()) {
       return "%s || substr(%s, length(%s) + 1)"
@@ -151,8 +157,9 @@ final class TableViews {
     List<String> all =
         new ArrayList<>(
             hidesFilename ? text.statementsHidingFilename(withFilename) : text.statements());
-    // A renamed name is replaced only if it must mean that column, which requires a query with a
-    // single table. Any other use of it, or of a renamed struct field, is refused as ambiguous.
+    // A reference to a renamed column is rewritten only if it can't mean anything else, which
+    // requires a query with a single table. Any other reference to such a column, and any reference
+    // to a renamed struct field, is refused as ambiguous.
     boolean oneTable = text.tables().size() == 1 && text.rawFiles().isEmpty();
     for (RenamedColumns renamed : renamings) {
       all.replaceAll(it -> ColumnReferences.resolve(it, renamed.fields(), false));

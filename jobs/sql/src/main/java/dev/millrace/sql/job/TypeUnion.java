@@ -79,7 +79,11 @@ final class TypeUnion {
 
   private final Engine engine;
   private final TableFiles table;
+
+  /// The user's answer to the `types` question. `TEXT` reads conflicting values as text, `CONVERT`
+  /// converts them even if that changes them, and `ASK` means that there is no answer.
   private final TypeConflict.Choice choice;
+
   private final List<Member> members = new ArrayList<>();
 
   TypeUnion(Engine engine, TableFiles table, TypeConflict.Choice choice) {
@@ -206,6 +210,8 @@ final class TypeUnion {
     if (kinds.stream().allMatch(it -> isNumber(it) || it.equals("BOOLEAN"))) {
       return commonNumericType(path, byKind);
     }
+    // If some parts have numbers and the others text, the column can still be numeric. Every text
+    // must then be a plain decimal, with no leading zero and at most 15 digits before the point.
     boolean textsAreNumbers =
         choice != TypeConflict.Choice.TEXT
             && kinds.stream().allMatch(it -> isNumber(it) || it.equals(TEXT))

@@ -58,7 +58,9 @@ final class CsvScanner {
     return malformed;
   }
 
-  /// Whether the scanned bytes were valid CSV, and weren't all inside one quoted cell.
+  /// Whether the scanned bytes were valid CSV, and weren't all inside one quoted cell. A caller
+  /// that starts in the middle of a file doesn't know whether it is inside quotes. It runs one
+  /// [#midRow] scanner for each possibility, and can use this to choose between them.
   boolean plausible() {
     return wasOutside && !malformed;
   }

@@ -22,6 +22,9 @@ import java.util.Optional;
 /// The `Cut` holds the user's options for splitting, such as `--split` and `--header`. An input's
 /// *kind* is its detected format.
 ///
+/// An `InputSlice` has three flags, in this order: whether the input consists of lines, whether the
+/// slice needs a run of the command to itself, and whether there is anything in it to process.
+///
 /// An input that can't be cut is treated as one large record, and belongs to the piece that has its
 /// first byte. One instance serves all tasks of a job. Thread-safe. See decision 50.
 public final class InputCutter {
@@ -154,6 +157,7 @@ public final class InputCutter {
       kindToReport(segment, slice, bytes)
           .ifPresent(found -> context.addToCounter(found.counterName(), 1));
       // Warn if a table is split although it writes quotes as `\"`, which standard CSV doesn't.
+      // This is the input's first slice, so the table is split unless it ends where the slice does.
       if (kind == InputKind.CSV
           && !bytes.endsAt(slice.segment().lengthBytes())
           && KindDetector.escapesQuotes(bytes)) {

@@ -76,6 +76,8 @@ final class KindDetector {
 
   private static InputKind of(String label, byte[] bytes, boolean detectTables) {
     String head = new String(bytes, ISO_8859_1);
+    // This is present if the input begins with a VCF or SAM header. Like FASTA and FASTQ, these are
+    // genomics formats. SDF is a format for molecules.
     Optional<HeaderLinePrefix> format = HeaderLinePrefix.ofFormat(head);
     if (WIDE_TEXT.matcher(head).lookingAt()) {
       return InputKind.WIDE_TEXT;

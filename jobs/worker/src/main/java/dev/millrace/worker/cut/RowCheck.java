@@ -41,9 +41,11 @@ public final class RowCheck {
       after = input.positionAfter('"', after + 1);
     }
     int next = input.at(after);
+    // The search also stops at the end of the input if it finds no quote, so check that it did.
     if (next == InputBytes.END) {
       return input.at(after - 1) == '"';
     }
+    // Ask a scanner that starts inside a quoted cell whether `next` may follow a closing quote.
     CsvScanner cell = CsvScanner.midRow(true);
     cell.scan(new byte[] {'"', (byte) next}, 2);
     return !cell.malformed();

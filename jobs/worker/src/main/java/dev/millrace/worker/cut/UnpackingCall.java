@@ -43,6 +43,8 @@ public record UnpackingCall(Call call, Unpacker unpacker) implements Call {
     return call.combine() instanceof Combine.Aggregate;
   }
 
+  /// Adapts a task's state for reuse in a job in which the index of each of its inputs is higher by
+  /// `indexShift`. That applies to the prepended sizes as well as to the wrapped call's state.
   @Override
   public Optional<Bytes> stateForShiftedInputs(Bytes state, int indexShift) {
     if (!aggregates() || state.length() == 0) {
@@ -75,11 +77,15 @@ public record UnpackingCall(Call call, Unpacker unpacker) implements Call {
 
   @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
+    // Measuring an input's decompressed length takes an extra pass, so it is skipped for a program
+    // that simply reads until the end.
     UnpackedInput unpacked = new UnpackedInput(input, unpacker, !call.readsUntilEnd(), context);
     Bytes state = call.run(unpacked, output, context);
     return aggregates() ? write(unpacked.sizesBytes(), state) : state;
   }
 
+  /// Runs the wrapped call's final step. It passes on the tasks' states without the prepended
+  /// sizes, and the inputs with their decompressed sizes in place of the `stored` ones.
   private static void reduce(
       Combine.Reduction reduction,
       List<Combine.InputFile> stored,

@@ -256,6 +256,8 @@ public final class ClusterData implements TaskData.Source {
 
     @Override
     public void storeLog(TaskLog log) {
+      // The log is stored as a new version in the logs bucket, which needs its own permit and keys.
+      // The leader returns those, with exactly one new data key.
       TaskKeys keys = callLeaderWithPermit(KeyCalls.BEGIN_LOG, permit(), Done.DONE);
       LogName name = LogName.of(order);
       WrappedKey logDataKey = keys.dataKeys().keySet().iterator().next();

@@ -14,6 +14,7 @@ public record DataFile(TaskData data, StoredVersion version) implements StoredFi
 
   @Override
   public void transferTo(long offset, long length, OutputStream sink) {
+    // Keep the data from being freed during the read, because the job may not protect this version.
     data.retain(version);
     data.open(version.stored()).transferTo(offset, length, sink);
   }

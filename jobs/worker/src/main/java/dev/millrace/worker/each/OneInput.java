@@ -6,7 +6,9 @@ import dev.millrace.program.Segment;
 import dev.millrace.program.StoredFile;
 import java.util.List;
 
-/// Presents one whole input file of a task as if it were the job's only input, for `--each`.
+/// Presents one whole input file of a task as if it were the job's only input. This is needed for
+/// `--each`, which runs the program separately on each file, although one task may cover several.
+/// `piece` is the task's entire input, and `actualSegment` is the file's place in it.
 final class OneInput implements PieceInput {
   private final PieceInput piece;
   private final Segment actualSegment;

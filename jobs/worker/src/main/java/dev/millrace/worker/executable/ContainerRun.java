@@ -51,6 +51,8 @@ public record ContainerRun(
     TaskLimits limits = Shell.limits(options, context);
     RunningProgram running;
     try {
+      // The command is always sandboxed (`unsandboxed` is false). It gets no extra files, folders
+      // or software besides the image `root`.
       var request =
           new SandboxRequest(
               command,
@@ -64,6 +66,8 @@ public record ContainerRun(
     } catch (MillraceException e) {
       return reportStartFailure(e);
     }
+    // Standard output has no size limit here. The two callbacks write the command's standard input
+    // and read its standard output.
     ProgramRun.Ended ended =
         new ProgramRun(running, context, Long.MAX_VALUE)
             .withErrorsTo(stderr)

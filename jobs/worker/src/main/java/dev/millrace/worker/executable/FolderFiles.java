@@ -88,6 +88,8 @@ final class FolderFiles implements ProgramRun.Sink {
   private Optional<String> readError = Optional.of("it did not begin");
 
   /// @param runName the name of the run in error messages
+  /// @param beginFile starts a result file with the given name, which receives whatever is then
+  ///   written to `output`
   FolderFiles(String runName, Consumer<String> beginFile, OutputStream output) {
     this.runName = runName;
     this.beginFile = beginFile;

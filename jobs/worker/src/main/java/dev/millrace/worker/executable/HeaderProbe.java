@@ -44,7 +44,8 @@ final class HeaderProbe extends BlockOutput {
     }
     // Match the format's own header lines by their prefix (`#` or `@`) instead of their full text,
     // because they may contain a timestamp. Any other line that the probe printed, such as a
-    // comment that the command adds, is matched by its text and removed once.
+    // comment that the command adds, is matched by its text and removed once. The final `false`
+    // makes the filter examine the whole output, instead of stopping at the first line it keeps.
     Set<String> others =
         text.lines()
             .filter(line -> !format.matches(line))

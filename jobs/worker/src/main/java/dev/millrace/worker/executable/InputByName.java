@@ -9,15 +9,20 @@ import dev.millrace.program.Placeholder;
 import dev.millrace.worker.view.InputFile;
 import java.io.OutputStream;
 
-/// An input that a command opens by path. Standard input is then empty, so only the bytes that the
-/// command reads are fetched.
+/// An input that a job's shell command opens by path, as in `samtools view {}`, instead of reading
+/// it from standard input. Standard input is then empty, so only the bytes that the command reads
+/// are fetched.
 record InputByName(InputFile file) implements ProgramRun.Feed {
   @Override
   public void writeTo(OutputStream stdin) {}
 
   /// Returns the program in the form in which it runs. If the command opens its input by path,
-  /// because of `--as-file` or because an `--each` command contains the placeholder `{}`, the
-  /// result has `asFile` set, takes whole inputs, and has `{}` replaced.
+  /// because of `--as-file` or because an `--each` command refers to that path, the result has
+  /// `asFile` set and takes whole inputs. Any other program is returned unchanged.
+  ///
+  /// A command refers to the path with the variable `MILLRACE_FILE`, or with the placeholder `{}`,
+  /// which the result has replaced by that variable. With the setting `keepBraces`, `{}` is
+  /// ordinary text and only the variable counts.
   ///
   /// @throws MillraceException INVALID_ARGUMENT for options that conflict with passing the input by
   ///   name
@@ -34,10 +39,12 @@ record InputByName(InputFile file) implements ProgramRun.Feed {
     if (program.settings().unpack()) {
       throw invalid("--unpack: {} is the stored file: unpack it in the command, as in 'zcat {}'");
     }
+    // The command contains `{}`, but only where it isn't replaced, such as in single quotes.
     if (!refersToInputPath && !keepBraces && program.command().contains("{}")) {
       throw invalid(
           "--as-file: {} is not replaced in single quotes: write it without quotes, or use \"$MILLRACE_FILE\"");
     }
+    // The cut says how inputs are split among tasks.
     Cut cut = program.cut();
     if (!program.settings().each() && cut.unit() != Cut.Unit.WHOLE && cut.unit() != Cut.Unit.AUTO) {
       throw invalid(

@@ -333,6 +333,8 @@ public final class LocalPrograms implements Programs {
     return executable.settings().byKey() ? byKey(executable, call, shell) : call;
   }
 
+  /// Builds the call for `--by-key`, which is map-reduce with shell commands: the lines that `map`
+  /// prints are sorted by key, and then piped to the `--reduce` command.
   private Call byKey(Program.Executable program, ExecutableCall map, Shell shell) {
     String reduce =
         program

@@ -36,6 +36,8 @@ final class PrefixedOutput {
 
     StringBuilder header = new StringBuilder();
     Records records = new Records();
+    // Divert the run's leading header lines into `header`. The argument `true` makes the header end
+    // at the first other line, so everything from there on is written as records.
     HeaderFilter filter =
         new HeaderFilter(
             records, linePrefix, line -> collectIfHeader(line, linePrefix, header), true);

@@ -20,6 +20,10 @@ import java.util.TreeMap;
 
 /// Runs a user's stored [Script] in the sandbox, like a shell command with `--files`. The files
 /// that the script writes are collected in memory.
+///
+/// @param file the exact version of the script
+/// @param environment the exact version of the software environment in which it runs
+/// @param notLimited the names of the resources whose limits this machine can't enforce
 record SandboxedScript(
     ObjectRef file, Optional<ObjectRef> environment, List<String> notLimited, Shell shell)
     implements Script {
@@ -39,6 +43,8 @@ record SandboxedScript(
   /// is 1), the error is thrown, so that the task is retried with higher limits.
   @Override
   public Result run(String interpreter, InputStream input, TaskContext context) {
+    // The sandbox exposes the script as `$MILLRACE_WITH/BUCKET/KEY`. The path is escaped for use
+    // between single quotes in the shell command.
     String path = (file.bucket() + "/" + file.key()).replace("'", "'\\''");
     var files = new CollectedFiles();
     try {
@@ -55,16 +61,16 @@ record SandboxedScript(
       if (willRetryWithHigherLimits || !SCRIPT_ERRORS.contains(e.code())) {
         throw e;
       }
-      // Remove the advice at the end of the message, because it refers to options of `millrace
-      // run`.
+      // Reduce `program: REASON: ADVICE` to the reason, because the advice refers to options of
+      // `millrace run`.
       return new Result.Failure(
           String.valueOf(e.getMessage()).replaceFirst("(?s)^(?:program: )?(.*): .*", "$1"));
     }
     return new Result.Files(files.byPath());
   }
 
-  /// Copies the input to the script. A failed read must not be mistaken for the script closing its
-  /// input.
+  /// Copies the input to the script. A failed read is rethrown as a `MillraceException`, because an
+  /// `IOException` from this method would be mistaken for the script closing its input.
   private static void feed(InputStream input, OutputStream stdin) throws IOException {
     byte[] buffer = new byte[BUFFER_BYTES];
     while (true) {

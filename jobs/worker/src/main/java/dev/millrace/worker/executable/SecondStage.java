@@ -17,7 +17,14 @@ import java.util.Optional;
 /// (part) of the input.
 ///
 /// With a reduce command, this stage is a single task that feeds the output of all pieces to that
-/// command. Without one, each task copies one piece's output, leaving out repeated headers.
+/// command. Without one, each task copies one piece's output.
+///
+/// In both cases, repeated headers are removed in one of two ways:
+///
+/// - With `--keep-header`, a header is at the start of each piece's output, and the repeated ones
+///   are skipped (`Part.skipping`).
+/// - With `--header-prefix`, each piece wrote its header lines *after* its other output. Those
+///   headers are merged into one, which is written first.
 record SecondStage(Optional<String> reduce, List<Part> parts, Shell shell) implements Stage {
   /// The range of a piece's output to copy.
   ///

@@ -393,8 +393,8 @@ final class Shell {
     return request(words, environment, limits).withEnvironment(root);
   }
 
-  /// Builds the sandbox request. It is relaxed if the job is *trusted*, which means that the node's
-  /// owner or an administrator submitted it directly.
+  /// Builds the sandbox request. A *trusted* job, which the node's owner or an administrator
+  /// submitted directly, gets a relaxed sandbox that also allows reading `/proc`, for example.
   private SandboxRequest request(
       List<String> words, Map<String, String> environment, TaskLimits limits) {
     SandboxRequest strict = strictRequest(words, environment, limits);

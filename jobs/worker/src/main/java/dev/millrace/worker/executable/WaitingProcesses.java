@@ -24,7 +24,8 @@ public final class WaitingProcesses implements AutoCloseable {
   /// The pool is small because no job has reserved memory for its processes.
   static final int MAX_WAITING = 2;
 
-  /// An unused process is stopped after this many calls of [#removeIdle].
+  /// An unused process is stopped after this many calls of [#removeIdle]. A background task calls
+  /// that method every five minutes, so this is about an hour.
   static final int MAX_IDLE_ROUNDS = 12;
 
   /// The properties of a process that are fixed when it starts. A waiting process can serve any

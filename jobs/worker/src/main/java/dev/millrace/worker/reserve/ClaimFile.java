@@ -10,8 +10,8 @@ import java.util.stream.LongStream;
 
 /// A *claim*, which is a process's request to reserve memory and cores for a command. Claims are
 /// shared between processes as empty files, and this class encodes their names:
-/// `PROCESS_START_ARRIVAL_BYTES_MILLICORES.granted`, or `.waiting`. Other releases on the same
-/// machine read these names too.
+/// `PROCESS_START_ARRIVAL_BYTES_MILLICORES.granted`, or `.waiting`. `ARRIVAL` orders the claims,
+/// and is higher for later ones. Other releases on the same machine read these names too.
 ///
 /// @param startTicks the process's start time, which distinguishes it from an earlier process with
 ///   the same id

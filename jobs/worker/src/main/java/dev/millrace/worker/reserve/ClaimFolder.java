@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The folder in which one user's worker processes record their *claims*: the memory and cores that
-/// they have reserved for commands, or are waiting for. Each claim is an empty [ClaimFile].
+/// they have reserved for commands (a *granted* claim), or are waiting for. Each claim is an empty
+/// file whose name holds all its data (see [ClaimFile]).
 final class ClaimFolder {
   private static final Logger LOG = LoggerFactory.getLogger(ClaimFolder.class);
 
@@ -92,6 +93,8 @@ final class ClaimFolder {
     return effective;
   }
 
+  /// Returns whether another process's claim counts, and deletes the claim if that process has
+  /// ended. Process ids are reused, so the process must also have the claim's start time.
   private boolean isEffectiveOrDelete(ClaimFile file) throws IOException {
     Optional<ProcessState> owner =
         ProcessState.of(file.process()).filter(state -> state.startTicks() == file.startTicks());

@@ -14,6 +14,10 @@ import java.util.function.Supplier;
 
 /// Stores one command's temporary (scratch) files, and enforces three limits on them: the command's
 /// scratch size, the free space on the disk, and the worker's heap budgets. Thread-safe.
+///
+/// The worker serves the command's file system calls itself, so the command sees a failure here
+/// only as an error number, such as ENOSPC. If the cause is on the worker's side, [#failure] keeps
+/// the full error.
 final class ScratchSpace implements AutoCloseable {
   /// The heap budgets, in bytes, that all runs of a worker share.
   ///
@@ -135,8 +139,9 @@ final class ScratchSpace implements AutoCloseable {
     }
   }
 
-  /// Runs a call that may use the store. If it fails, the failure is remembered and the program
-  /// gets EIO.
+  /// Runs a call that may read or write files in Millrace's store, rather than on the local disk.
+  /// If it fails, the failure is remembered and the command gets EIO. An exception that already
+  /// carries an error number is passed on unchanged.
   <T> T withStore(Supplier<T> call) {
     try {
       return call.get();

@@ -13,7 +13,7 @@ public interface Upload {
 
     /// Begins an upload, or returns nothing if the file should stay in scratch.
     ///
-    /// @param path the absolute path of the file in its tree
+    /// @param path the file's absolute path within the program's scratch folder (`ScratchTree`)
     Optional<Upload> begin(String path);
   }
 

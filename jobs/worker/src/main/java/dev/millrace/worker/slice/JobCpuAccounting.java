@@ -76,13 +76,13 @@ final class JobCpuAccounting {
     return paceNanos[level];
   }
 
-  /// The time up to which all accounts are up to date.
+  /// The time up to which all running jobs have been charged.
   long chargedUntilNanos() {
     return lastChargeNanos;
   }
 
-  /// Registers a new task of a job, and returns the job's account. The job's earlier usage is
-  /// preserved.
+  /// Registers a new task of a job, and returns the job's *account*, which holds its counters. The
+  /// job's earlier usage is preserved.
   JobCpuUsage open(JobId job, Priority priority) {
     JobCpuUsage usage = activeJobs.get(job);
     if (usage == null) {

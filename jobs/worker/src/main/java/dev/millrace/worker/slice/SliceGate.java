@@ -13,12 +13,13 @@ import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Shares a worker's slots among tasks by time slicing. One task runs in each slot while the others
-/// wait, and each is represented by a `SlotHandle`. This class adds locking and waiting to
-/// [SliceQueue], which makes the decisions, and has no thread of its own. Thread-safe.
+/// Shares a worker's slots (usually one per core) among tasks by time slicing. One task runs in
+/// each slot while the others wait, and each task is represented by a `SlotHandle`. [SliceQueue]
+/// makes the decisions. This class adds locking and waiting, and has no thread of its own.
+/// Thread-safe.
 ///
-/// A waiting task can also take the slot of a task that should have yielded but didn't check in
-/// time.
+/// Scheduling is cooperative: a running task regularly checks whether it must yield its slot. If it
+/// fails to check in time, a waiting task can take the slot away from it.
 public final class SliceGate {
   private static final long MIN_WAIT_NANOS = 1_000_000;
 
@@ -203,8 +204,8 @@ public final class SliceGate {
     }
   }
 
-  /// Returns the task's queue entry if the task is running, and otherwise null. That includes a
-  /// LATE task, which lost its slot because it didn't yield in time.
+  /// Returns the task's queue entry if the task is running, and otherwise null. A LATE task counts
+  /// as running: it has lost its slot because it didn't yield in time, but hasn't stopped yet.
   private static SliceQueue.@Nullable Entry runningEntry(SlotHandle handle) {
     SliceQueue.Entry entry = handle.entry;
     return entry != null

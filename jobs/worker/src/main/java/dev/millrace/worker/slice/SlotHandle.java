@@ -10,10 +10,13 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// A task attempt's handle on the time-slicing gate (`SliceGate`), through which it acquires and
-/// yields its slot. The scheduler calls such an attempt a *pipeline*. The handle belongs to the
-/// thread that calls `enter`, which must be a platform thread. Other threads may call only
-/// [#abandon] and [#evict].
+/// The handle through which a task attempt acquires and yields its *slot*, the right to compute. A
+/// worker usually has one slot per core, and `SliceGate` (the *gate*) shares them among its tasks
+/// by time slicing. The scheduler calls such an attempt a *pipeline*. A pipeline is charged for the
+/// CPU time of its thread, and of any *external work*, such as a child process.
+///
+/// The handle belongs to the thread that calls `enter`, which must be a platform thread. Other
+/// threads may call only [#abandon], [#evict] and [#slot].
 ///
 /// The thread calls `enter`, then `yieldIfDue` regularly and `runWithoutSlot` around long waits,
 /// and finally `leave`.

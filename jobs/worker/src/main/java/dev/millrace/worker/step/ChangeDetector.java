@@ -80,6 +80,8 @@ final class ChangeDetector {
       String path, String key, @Nullable TreeEntry before, @Nullable TreeEntry after) {
     Entry.Kind kind = after == null ? null : after.kind();
     boolean isFile = kind == Entry.Kind.FILE || kind == Entry.Kind.LINK;
+    // First record the removal of a stored folder or file (`PinnedFile`) that is gone or has been
+    // replaced by the other kind. Then record what is there now.
     if (before instanceof Snapshot.Folder folder && kind != Entry.Kind.FOLDER) {
       removeFolder(key + "/", folder);
     } else if (before instanceof Snapshot.PinnedFile && !isFile) {

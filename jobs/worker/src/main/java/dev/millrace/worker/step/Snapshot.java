@@ -43,8 +43,8 @@ final class Snapshot implements AutoCloseable {
   private static final int FILE_MODE = 0644;
   private static final int MAX_LINK_BYTES = 4095;
 
-  /// The maximum number of entries in a folder. A folder's listing is held in memory as a whole,
-  /// and may take about a quarter of the heap.
+  /// The maximum number of entries in a folder: one for every 2 KiB of heap. A folder's listing is
+  /// held in memory as a whole, and at this limit it takes about a quarter of the heap.
   private static final long MAX_FOLDER_ENTRIES = Runtime.getRuntime().maxMemory() / 2048;
 
   /// How long a request may make no progress. This is longer than the store's own retries take, so

@@ -53,7 +53,8 @@ final class LazyMount implements AutoCloseable {
     this.owner = owner;
   }
 
-  /// Mounts the file system if it isn't mounted yet. Returns false if FUSE doesn't work.
+  /// Mounts the file system if it isn't mounted yet. Returns false if mounting fails, or if it
+  /// failed less than `RETRY_AFTER` ago.
   synchronized boolean ensureMounted() {
     return mounted() || (Clock.system().nanoTime() - nextTryNanos >= 0 && mount().isEmpty());
   }
@@ -63,7 +64,8 @@ final class LazyMount implements AutoCloseable {
     return generation;
   }
 
-  /// Tests whether FUSE works, and returns the error if it doesn't.
+  /// Tests whether FUSE works, and returns the error if it doesn't. A mount that was made only for
+  /// this test is removed again.
   synchronized Optional<MillraceException> test() {
     if (mounted()) {
       return Optional.empty();
@@ -78,6 +80,7 @@ final class LazyMount implements AutoCloseable {
     return mount != null && mount.mounted();
   }
 
+  /// Tries to mount the file system. Returns the error, or empty on success.
   @GuardedBy("this")
   private Optional<MillraceException> mount() {
     close();

@@ -135,6 +135,7 @@ final class MemoryInputs {
       return Optional.empty();
     }
     Path parent = root().orElse(null);
+    // A tmpfs stores files in whole pages, so allow one more page for each file.
     int reservedBytes = (int) sizeBytes + inputs.size() * PAGE_BYTES;
     if (parent == null || !freeBytes.tryAcquire(reservedBytes)) {
       return Optional.empty();

@@ -21,6 +21,9 @@ final class ViewMount implements FileTree, AutoCloseable {
   private final LazyMount mount;
   private final Map<String, View> views = new ConcurrentHashMap<>();
 
+  /// @param use determines whether the kernel may cache the mount's names and contents
+  /// @param outcomes receives the reason for each failed attempt to mount, and empty for each
+  ///   successful one
   ViewMount(MountPoint point, Mount.Use use, Consumer<Optional<String>> outcomes) {
     this.point = point;
     this.mount = new LazyMount(this, point, use, Owner::ofThisProcess, outcomes);
@@ -41,6 +44,7 @@ final class ViewMount implements FileTree, AutoCloseable {
     return Optional.of(point.path().resolve(name + "." + mount.generation()));
   }
 
+  /// Tests whether FUSE works, and returns the error if it doesn't.
   Optional<MillraceException> test() {
     return mount.test();
   }

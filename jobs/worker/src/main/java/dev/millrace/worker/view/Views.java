@@ -74,6 +74,7 @@ public final class Views implements AutoCloseable {
 
   /// The mounts and caches, which are created on first use.
   ///
+  /// @param folder the folder that contains both mount points
   /// @param mount the mount whose files the kernel caches
   /// @param uncached the mount for reused folders, whose files are replaced between two runs and so
   ///   must not be cached
@@ -323,6 +324,8 @@ public final class Views implements AutoCloseable {
             "'" + Text.printable(name) + "': no file can have this name: rename it");
       }
       byName.put(name, group.get(i).getValue());
+      // The first file is the input itself. The command finds the companions' paths in the
+      // variables `MILLRACE_COMPANION`, `MILLRACE_COMPANION_2`, and so on.
       files.setVariable(
           i == 0 ? Placeholder.VARIABLE : COMPANION + (i == 1 ? "" : "_" + i),
           INPUT_FOLDER + "/" + name);
@@ -349,12 +352,15 @@ public final class Views implements AutoCloseable {
     files.addView(mountedView, WITH_FOLDER, context, () -> endRun(job));
   }
 
+  /// Creates a view in the mount that the kernel caches. `finder` opens the stored file at a path.
   private synchronized MountedView placeView(
       Collection<String> paths, Function<String, StoredFile> finder) {
     Place mounts = place();
     return mounts.add(new View(paths, finder, mounts.cache()), mounts.mount());
   }
 
+  /// Returns the mounts and caches. The first call creates them, after removing any leftovers of an
+  /// earlier process.
   private synchronized Place place() {
     Place existing = place;
     if (existing == null) {
@@ -410,7 +416,9 @@ public final class Views implements AutoCloseable {
     dropUnused();
   }
 
-  /// Drops unneeded views. Copies are deleted outside the lock, because that can be slow.
+  /// Drops the views of each idle job (one with no run in progress) that has ended, or that isn't
+  /// among the `MAX_IDLE_JOBS` most recently used idle jobs. Copies are deleted outside the lock,
+  /// because that can be slow.
   private void dropUnused() {
     List<OfJob> dropped = new ArrayList<>();
     synchronized (this) {

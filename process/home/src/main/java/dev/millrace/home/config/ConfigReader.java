@@ -192,6 +192,8 @@ public final class ConfigReader {
     signInSettings.put(path, text);
   }
 
+  /// Validates the values and builds the configuration. The last argument holds, as text, those of
+  /// the explicitly set values that backups include (`StoreSettings`).
   private NodeConfig config() {
     return new NodeConfig(
         text(ConfigKey.API_HOST),

@@ -13,6 +13,9 @@ import java.util.OptionalInt;
 /// @param url the address to give to clients, or empty to derive it
 /// @param domains the lowercase domains for virtual-hosted-style requests, where [#AUTO] stands for
 ///   the node's own names
+/// @param corsOrigins the origins allowed to access buckets that have no CORS rules of their own
+/// @param dialect whether ACL headers, and the policies of buckets created through S3, follow the
+///   rules of AWS or of MinIO
 public record S3Config(
     Optional<String> host,
     OptionalInt port,

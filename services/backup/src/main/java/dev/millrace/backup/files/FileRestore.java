@@ -181,6 +181,10 @@ public final class FileRestore {
     }
   }
 
+  /// Restores the snapshot's files in one selected file or folder, and reports a failure if there
+  /// are none.
+  ///
+  /// @param erased matches the versions that had been erased when the restore began
   private void scan(Bucket saved, KeyScope scope, Predicate<StoredVersion> erased) {
     long before = selectedFiles;
     try {
@@ -321,6 +325,8 @@ public final class FileRestore {
       Optional<StoredVersion> present,
       Optional<KeyScope> movedTo) {
     var key = new ObjectKey(destination.path());
+    // The destination's versions are needed only to look for earlier versions that it already has,
+    // or for a null version that the write would destroy.
     List<Listed> history =
         earlier.isEmpty() && !overwritesPermanently()
             ? List.of()

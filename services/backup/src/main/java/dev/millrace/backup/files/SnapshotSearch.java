@@ -90,11 +90,17 @@ final class SnapshotSearch {
     }
   }
 
+  /// Adds the matches for one key, and returns whether the scan should continue. A key is skipped
+  /// if the file was deleted when the snapshot was taken, or its version has been erased since.
+  ///
+  /// @param history the key's versions, newest first
   private boolean visit(List<ObjectVersion> history) {
     if (history.getFirst() instanceof StoredVersion version && !erased.test(version)) {
       String path = (version.bucket() + "/" + version.key()).substring(base.length());
       // A path can match with its own name, and with each parent folder that the previous path
-      // wasn't in. A path equal to `previous` was already handled by the previous page.
+      // wasn't in, so that each folder is reported only once. After `a/1`, for example, the path
+      // `a/b/2` is tested as `a/b/` and `a/b/2`, but not as `a/`. A path equal to `previous` was
+      // already handled by the previous page.
       for (String name :
           path.equals(previous) ? List.<String>of() : query.matchesAlong(path, previous)) {
         Optional<StoredVersion> file = name.endsWith("/") ? Optional.empty() : Optional.of(version);

@@ -47,6 +47,7 @@ record VersionWriter(
       Optional<String> expectedEtag,
       IntConsumer progress) {
     Stored old = saved.stored();
+    // The data key is wrapped again, with the running store's master key instead of the snapshot's.
     // The last four arguments mean: this is the first and only piece, small content may be stored
     // in the catalog, compute the MD5, and accept fewer copies than the storage policy requires.
     var writeSpec =

@@ -89,6 +89,9 @@ public final class BackupKey {
   }
 
   /// Encrypts a value with a new salt, which is stored at the start of the result.
+  ///
+  /// @param name identifies the value, such as by its file name. It is mixed into the encryption
+  ///   key, so the value can be decrypted only under the same name
   public byte[] encrypt(String name, byte[] plain) {
     Id128 salt = Ids.random();
     ByteBuffer encrypted =

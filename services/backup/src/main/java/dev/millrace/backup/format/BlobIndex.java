@@ -201,7 +201,8 @@ public final class BlobIndex implements AutoCloseable {
     }
   }
 
-  /// Marks a blob as needed, if it exists. Returns false if it was already marked.
+  /// Marks a blob as needed. Returns false if it was already marked, and true otherwise. A blob
+  /// that doesn't exist can't be marked, so the result for it is always true.
   ///
   /// @param catalog whether the blob is a catalog row or a page (a list of blob ids), as opposed to
   ///   a chunk
@@ -243,7 +244,7 @@ public final class BlobIndex implements AutoCloseable {
   ///
   /// If a blob is stored in several packs, only one of them has to keep it: the best-ranked pack
   /// from which reading the blob hasn't failed. If reading has failed from all of them, they all
-  /// keep it.
+  /// keep it. A blob that this index doesn't know also counts as needed.
   public synchronized Selection neededBlobsIn(Pack pack) {
     int packSlot = packs.slot(pack.id());
     return new Selection(

@@ -10,8 +10,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/// Reads and decrypts blobs from a backup's [Pack] files. If a blob is damaged, it tries the pack's
-/// parity, and then its second copy. Not thread-safe.
+/// Reads and decrypts blobs (chunks of file contents, or catalog data) from a backup's [Pack]
+/// files, each of which holds many blobs. If a blob is damaged, this class tries to correct the
+/// pack with its parity (error correction data), and then reads the pack's second copy. Not
+/// thread-safe.
 public final class PackReader {
 
   /// Blobs that are at most this far apart are fetched in a single read.
@@ -64,9 +66,10 @@ public final class PackReader {
   /// Reads blobs from the whole pack file, using parity and the second copy to recover from damage.
   /// Returns the blobs that still couldn't be read.
   ///
-  /// Each damaged copy is recorded in the repository: as CORRECTED if all blobs were read in the
-  /// end, and otherwise with the worst state that was found. A missing second copy counts as damage
-  /// only if `checkBothCopies` is set, because not every pack has one.
+  /// Each damaged copy is recorded in the repository. It is recorded as CORRECTED if all blobs were
+  /// read in the end. Otherwise it is recorded as LOST, or as UNREADABLE (which counts as worse) if
+  /// the target reported a read error. A missing second copy counts as damage only if
+  /// `checkBothCopies` is set, because not every pack has one.
   ///
   /// @param checkBothCopies whether to read the second copy even if the first is complete
   private List<Pack.Blob> readWhole(
@@ -129,7 +132,9 @@ public final class PackReader {
         && file.hasNewestKey(pack.id(), pack.fileBytes());
   }
 
-  /// Reads the table of contents from the pack itself.
+  /// Reads the table of contents from the pack itself, rather than from an index file. If that
+  /// takes parity or the second copy, the pack is recorded as CORRECTED. If it fails, the pack is
+  /// recorded as LOST or UNREADABLE, and the result is empty.
   Optional<Pack> readTableOfContents(Id128 pack, int fileBytes) {
     String name = Pack.file(pack);
     file.selectPack(pack);

@@ -53,7 +53,8 @@ public final class Snapshots {
     return List.copyOf(ids);
   }
 
-  /// Returns an id for a new snapshot, which sorts after all existing ones.
+  /// Returns an id for a new snapshot, which sorts after all existing ones. An id is a sequence
+  /// number and a random suffix, such as `00000042-9f3c01ab`.
   ///
   /// @param knownIds additional ids that the store knows of, which the target may have lost
   public String nextId(List<String> knownIds) {
@@ -118,6 +119,7 @@ public final class Snapshots {
     if (note.isEmpty()) {
       failures.add(String.valueOf(repository.unreadable(DamageNote.FILE).getMessage()));
     }
+    // The number of missing parts in each damaged snapshot, by id.
     Map<String, Long> absent = note.orElse(DamageNote.EMPTY).snapshots();
     for (String id : ids()) {
       find(id)

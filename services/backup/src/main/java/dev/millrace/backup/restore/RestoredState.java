@@ -90,8 +90,9 @@ final class RestoredState {
               ? target.succeeded(restored.snapshotMillis())
               : target;
       records.change(BackupRecords.TARGETS.put(target.address(), updatedTarget.disowned()));
-      // Forget the expected snapshots, because the original store may have pruned them since. Keep
-      // only the ids of the "held" ones, which another store wrote and which must never be pruned.
+      // A target has one record per disk, which lists the snapshots that should be on that disk.
+      // Forget those snapshots, because the original store may have pruned them since. Keep only
+      // the ids of the "held" ones, which another store wrote and which must never be pruned.
       for (StoredDisk disk : new DiskRecords(catalog, clock).disksOf(target.address())) {
         SnapshotIds held = SnapshotIds.NONE.withSnapshotsOfOtherStore(disk.snapshots().held());
         records.change(DiskRecords.put(disk.with(held, disk.lastGoodMillis())));

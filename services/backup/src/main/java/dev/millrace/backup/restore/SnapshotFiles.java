@@ -42,7 +42,8 @@ import java.util.stream.Stream;
 ///
 /// A snapshot contains the store's catalog rows, in sorted order and divided into *pages*. The
 /// pages in `snapshot.versions()` describe file versions. The pages in `snapshot.general()`
-/// describe everything else, such as accounts and buckets.
+/// describe everything else, such as accounts and buckets. The *target* is the place where the
+/// backups are stored.
 public final class SnapshotFiles implements AutoCloseable {
 
   private final Snapshot snapshot;

@@ -110,6 +110,8 @@ public final class StoreRestore {
               .mapToLong(it -> it.id().value())
               .max()
               .orElse(0);
+      // This catalog record keeps the store paused until an administrator confirms the restore. Its
+      // fourth argument is the next volume to fill, which only a cluster needs.
       var restored =
           new BackupRecords.Restored(
               source.encrypt(keys),
@@ -146,6 +148,7 @@ public final class StoreRestore {
           "the target has damaged files, such as %s: run 'millrace backup verify'"
               .formatted(repository.damage().firstKey()));
     }
+    // Record any damage that was found while reading the backup, and which snapshots it affects.
     var _ =
         new Verification(repository, KnownSnapshots.NONE, progress)
             .recordDamageAfterReading(config.folder());

@@ -89,6 +89,10 @@ final class VersionGaps {
     }
   }
 
+  /// Describes the gaps that `which` selects, or returns empty if there are none.
+  ///
+  /// @param canBeNamed tests whether the row next to a gap may appear in the text. If not, "the
+  ///   beginning" or "the end" takes its place
   private Optional<String> describe(Predicate<Gap> which, Predicate<CatalogRow> canBeNamed) {
     closeGap(Optional.empty());
     List<String> places =

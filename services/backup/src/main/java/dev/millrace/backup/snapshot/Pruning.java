@@ -145,6 +145,8 @@ public final class Pruning {
       List<SnapshotState> states) {
     BlobIndex index = inspection.index();
     repository.target().discardPartial();
+    // A pack whose table of contents is lost is deleted if the kept snapshots are complete without
+    // it. The call returns false if such a pack remains, and that pack may hold unneeded blobs.
     var noUnneededBlobs = new AtomicBoolean(repacking.deletePacksWithoutTable(states, _ -> true));
     boolean hasAllTables = noUnneededBlobs.get();
     // The callback receives each pack that is kept. A kept pack may still contain unneeded blobs.

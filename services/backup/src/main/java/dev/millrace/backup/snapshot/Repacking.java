@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 ///
 /// A pack is deleted only when every needed blob in it has been read from another pack, or is
 /// durable in a new one. Packs with no needed blobs are deleted before anything is written, so this
-/// works on a full target.
+/// works even if the target (the backup's storage location) is full.
 final class Repacking {
 
   /// The most extra space that repacking takes at a time.
@@ -52,7 +52,10 @@ final class Repacking {
     this.catalog = PackWriter.ofCatalog(repository, newIndex);
   }
 
-  /// Plans what to do with the chosen packs, without changing anything.
+  /// Plans what to do with the chosen packs, without changing anything. Packs whose table of
+  /// contents is lost are left to [#deletePacksWithoutTable].
+  ///
+  /// @param thorough whether to remove all unneeded data, however much must be rewritten
   PackPlan plan(Predicate<Id128> chosen, boolean thorough) {
     Predicate<Id128> which =
         chosen.and(Predicate.not(Set.copyOf(index.packs().packsWithoutTable())::contains));
@@ -78,8 +81,9 @@ final class Repacking {
     return PackPlan.of(uses, thorough);
   }
 
-  /// Measures how much of a pack is needed. The last argument pins the pack (prevents its deletion)
-  /// if one of its needed blobs can't be read anywhere, or is shared with an unverified pack.
+  /// Describes a pack for the plan: its id, its number of copies, its needed and unneeded bytes,
+  /// whether it is damaged, and whether it is *pinned* (must be kept). It is pinned if one of its
+  /// needed blobs can't be read anywhere, or is shared with an unverified pack.
   private PackPlan.Use use(Pack pack) {
     BlobIndex.Selection needed = index.neededBlobsIn(pack);
     return new PackPlan.Use(

@@ -68,7 +68,10 @@ public final class SnapshotWriter {
   private final Path scratch;
   private final TaskProgress progress;
   private final IndexWriter newIndex;
+
+  /// The ids of all buckets except the system buckets.
   private final Set<Long> userBucketIds = new HashSet<>();
+
   private long versions;
   private long sizeBytes;
   private long newChunks;
@@ -84,10 +87,14 @@ public final class SnapshotWriter {
   /// Backs up the store's current state. The caller must have taken the [GarbageHold], which keeps
   /// deleted chunks from being freed in the meantime.
   ///
-  /// The store's erasures (files removed with `millrace erase`) are first added to the target's
-  /// `ErasureLog`. The snapshot records the *foreign* erasures, which are those that only the
-  /// target knows about. Before its file is written, the snapshot is recorded as *unsettled*, which
-  /// means that it may or may not exist.
+  /// The steps are as follows, where the *target* is the place that holds the backups:
+  ///
+  /// 1. Inspect the target, to learn what it already has and whether it is readable.
+  /// 2. Add the store's erasures (files removed with `millrace erase`) to the target's
+  ///    `ErasureLog`. The snapshot records the *foreign* erasures, which only the target knows.
+  /// 3. Take a checkpoint of the catalog, and copy the rows and chunks that the target lacks.
+  /// 4. Record the snapshot in `knownSnapshots` as *unsettled*, which means that it may or may not
+  ///    exist, and then write the snapshot's file.
   public Snapshot write(KnownSnapshots knownSnapshots) {
     repository.target().discardPartial();
     Path checkpoint = scratch.resolve("checkpoint");
@@ -170,6 +177,7 @@ public final class SnapshotWriter {
     List<String> versionPages = files.finish();
     List<String> chunkPages = chunks.finish();
     packs.flush();
+    // Copy the chunks that the target lacks. The result is the number that couldn't be read.
     long unreadableChunks =
         newChunks == 0 ? 0 : new ChunkCopy(store, progress).run(rows, newChunks, index, newIndex);
     newIndex.flush();

@@ -60,6 +60,8 @@ public final class TargetRepair {
       boolean keyWasReplaced = !marker.earlierKeys().isEmpty();
       TargetInspection.documents(ids).forEach(this::repair);
       repairPacks(inspection.index(), keyWasReplaced);
+      // An `unsettled` snapshot is one that was being written or deleted, and a `traced` one is one
+      // whose lists of blobs were all read.
       boolean allBlobsKnown =
           missing.isEmpty()
               && ids.containsAll(knownSnapshots.unsettled())

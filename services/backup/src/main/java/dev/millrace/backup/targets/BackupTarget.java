@@ -25,7 +25,8 @@ public interface BackupTarget {
   /// stays locked.
   record Earlier(BackupTarget target, long untilMillis) {}
 
-  /// The prefix that turns a file's name into the name of its second copy.
+  /// The prefix that turns a file's name into the name of its second copy. Some files are stored
+  /// twice in the same target, so that they survive damage to one copy.
   String COPIES = "copies/";
 
   /// Returns the target at an address, without accessing it.

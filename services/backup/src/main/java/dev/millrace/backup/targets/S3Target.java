@@ -55,6 +55,7 @@ final class S3Target implements BackupTarget {
   private final long asOfMillis;
   private volatile Runnable cancellationCheck = () -> {};
 
+  /// The cached result of [#versionFilter], or null until it is first needed.
   @GuardedBy("this")
   private @Nullable Predicate<ListedVersion> cachedVersionFilter;
 
@@ -184,6 +185,9 @@ final class S3Target implements BackupTarget {
 
   /// Reads a response. A file counts as missing or short only if the S3 server itself says so,
   /// because a proxy can return 404 or 200 too.
+  ///
+  /// @return the number of bytes read, which is 0 at or past the end of the file (status 416), or
+  ///   -1 if the file doesn't exist
   private int read(Reply reply, long offset, byte[] into, int length) throws IOException {
     if (reply.errorResponse().isPresent()) {
       ErrorResponse errorResponse = reply.errorResponse().get();
@@ -264,6 +268,7 @@ final class S3Target implements BackupTarget {
           has(store, ObjectRef.current(bucket.get(), new ObjectKey(folder.prefix() + probe)));
       delete(probe);
       if (isThisStore) {
+        // Remove all traces: the probe's versions, and the bucket if `create` has just added it.
         folder
             .history(probe)
             .forEach(it -> folder.response(Request.of("DELETE", folder.bucket(), it, Map.of())));

@@ -37,6 +37,8 @@ public final class FileCopies {
   ///
   /// @param files returns the file interface with a caller's permissions
   /// @param admin the admin interface, without permission checks
+  /// @param shared reports how often a file was downloaded through share links, and which nodes
+  ///   cache parts of it as a result
   public static void addTo(
       Handlers handlers,
       Function<Caller, Files> files,
@@ -114,8 +116,9 @@ public final class FileCopies {
                     holders,
                     volume.policy().needed()))
             .min(Comparator.comparingInt(it -> it.copies() - it.needed()));
-    // Report shards unless a replicated volume survives fewer failures. For example, 6 shards of
-    // which 4 are needed survive two failures, as 3 copies do.
+    // Report shards unless a replicated volume survives fewer failures. The shards survive as many
+    // failures as there are spare ones, and the copies one fewer than their number. For example, 6
+    // shards of which 4 are needed survive two failures, as 3 copies do.
     if (stripes.isPresent() && stripes.get().copies() - stripes.get().needed() < copies) {
       return stripes.get();
     }

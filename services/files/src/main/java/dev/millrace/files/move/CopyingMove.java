@@ -46,6 +46,7 @@ final class CopyingMove {
             StorageUse.ofVersions(
                 live.stream().mapToLong(key -> key.newest().sizeBytes()).sum(), live.size()));
     updateDependentRecords.accept(applyToEach(live, this::copy));
+    // Each delete succeeds only if the version that was copied is still the current one.
     var _ =
         applyToEach(
             live,

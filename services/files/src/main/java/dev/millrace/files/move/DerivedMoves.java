@@ -57,6 +57,8 @@ record DerivedMoves(MoveParts parts) {
   /// Returns whether a result can be moved. One that can't, for example because it is locked,
   /// doesn't prevent its file from moving.
   private boolean canMove(Move move, Renamed result) {
+    // Run the usual checks, which throw if the result can't move. `true` includes its old versions,
+    // and `false` says that the user didn't request this rename.
     return Failures.tolerating(
         Failures.USER_ERRORS,
         () ->

@@ -11,12 +11,14 @@ import java.util.Optional;
 /// The catalog record of a move that is in progress, keyed by the move's id. It holds the request,
 /// so that any gateway can resume the move.
 ///
+/// @param account the id of the account that requested the move
+/// @param address the network address from which the move was requested
 /// @param leaveRights whether permissions granted on the moved folders stay with the old names
 /// @param untilMillis the time of the newest version that the move saw. A file first stored after
 ///   that is a new file that reuses the name, and isn't moved
 /// @param occupied whether any target already had a file when the move started
-/// @param asked how many of `renames` the caller requested. The rest were added to move derived
-///   results, whose files aren't counted
+/// @param asked how many of the first `renames` the caller requested. The rest were added to move
+///   derived results, whose files aren't counted in the progress that the user sees
 /// @param cutoff the catalog's sequence number at the time of the preview that the user confirmed,
 ///   if there was one
 record MoveOrder(

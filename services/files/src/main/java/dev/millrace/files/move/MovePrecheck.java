@@ -58,6 +58,9 @@ final class MovePrecheck {
   private long conflictCount;
   private long files;
   private long sizeBytes;
+
+  /// When the newest version to be moved was stored. A file that is first stored after this time is
+  /// a new file that reuses a name, and the move leaves it alone.
   private long newestStoredMillis;
 
   /// @param withHistories false when only the current versions will be copied
@@ -302,6 +305,7 @@ final class MovePrecheck {
         effects);
   }
 
+  /// Returns the catalog record of the checked move, from which any gateway can carry it out.
   MoveOrder order(MoveOperations.Request request) {
     return new MoveOrder(
         move.caller().id(),

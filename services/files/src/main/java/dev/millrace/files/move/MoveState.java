@@ -27,6 +27,8 @@ record MoveState(
     return new MoveState(account, rename, key, progress, endedMillis);
   }
 
+  /// Adds to the counts of files that were moved, and of those that kept their old names. Only the
+  /// move's first problem is kept.
   MoveState plus(long movedFiles, long filesLeftBehind, Optional<String> problem) {
     return with(movedFiles, filesLeftBehind, progress.problem().or(() -> problem), endedMillis);
   }

@@ -151,6 +151,7 @@ final class MoveStep {
           stop(why);
           return;
         }
+        // The batch is down to the responsible key. Leave it behind, unless it may be retried.
         if (batch.keys.size() <= 1 && !(changed && attempt < MAX_ATTEMPTS)) {
           long files = batch.keys.stream().filter(this::countsTowardsProgress).count();
           records.change(MoveState.KIND.replace(row, batch.next.plus(0, files, Optional.of(why))));

@@ -190,6 +190,8 @@ public final class Moves {
     return parts.guard().may(caller, right, scope.bucket(), scope.path());
   }
 
+  /// Checks each of the move's renames, and the quota. The requested renames come first, and only
+  /// their files are counted. The remaining renames were added automatically.
   private MovePrecheck precheck(Move move, Request request) {
     var precheck =
         new MovePrecheck(
@@ -363,6 +365,8 @@ public final class Moves {
             new KeyScope(request.bucket(), request.path()),
             new KeyScope(request.toBucket(), request.toPath()));
     boolean merge = request.merge() || request.after().isPresent();
+    // Reject conflicts, move the grants and policy statements along with the files, and allow two
+    // version histories to be joined if one of them belongs to a deleted file.
     var one = new Request(List.of(rename), merge, Optional.empty(), false, true);
     return Failures.emptyOn(ErrorCode.NO_SUCH_KEY, () -> moved(start(caller, one), 0))
         .orElse(new Moved(0, 0, 0, Optional.empty()));

@@ -99,6 +99,12 @@ final class ExpiryExplanations {
     return formatDuration(count * LifecycleRule.DAY_MILLIS);
   }
 
+  /// Explains what the keep rule alone means for a version. A rule has two optional parts. One
+  /// keeps a replaced or deleted version for a fixed time (`oldVersionsMillis`). The other keeps a
+  /// version for one period per request, which means per download (`byRequests`).
+  ///
+  /// Nothing expires before the rule's `notBeforeMillis`, which leaves time to undo a mistaken
+  /// rule. If the version expires exactly then, the message says that it is being kept longer.
   private static String byRule(
       StoredKeepRule rule, boolean old, Optional<Long> end, long periodMillis) {
     Optional<String> age = rule.oldVersionsMillis().map(ExpiryExplanations::formatDuration);

@@ -157,10 +157,12 @@ public final class KeepRules {
     RetentionForecast.Lifetime lifetime =
         forecast.lifetime(
             key, forecastVersion, position.successor().map(forecast::version), position.newer());
+    // The successor is the next newer version or delete marker. The current version has none.
     boolean old = position.successor().isPresent();
     boolean replaceable = isDestroyedOnOverwrite(version);
     StoredKeepRule rule = ruleOf(bucket);
     Count count = count(bucket, key, version.id());
+    // When the keep rule alone would expire the version, or empty if it gives no date.
     Optional<Long> byRule =
         rule.expiryMillis(
             forecastVersion.storedMillis(),
@@ -358,6 +360,8 @@ public final class KeepRules {
     RecordChange change =
         rule.expiresAnything() ? RULES.put(bucket.value(), rule) : RULES.delete(bucket.value());
     changes.add(change.expecting(stored.map(Row::revision).orElse(0L)));
+    // Mark the previous revision of the rule as replaced, so that an expiry that relies on it
+    // fails. Then start a *survey*, which scans the versions that already exist under the new rule.
     stored.map(RetentionRecords::retire).ifPresent(changes::add);
     changes.add(RetentionRecords.beginSurvey(bucket));
     String subject =

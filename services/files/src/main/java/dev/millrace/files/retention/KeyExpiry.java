@@ -60,6 +60,8 @@ final class KeyExpiry {
   @GuardedBy("this")
   private @Nullable Set<VersionId> inUse;
 
+  /// @param periodMillis how long each download keeps a version, if the rule counts downloads
+  /// @param inputsOfJobs returns the versions that jobs are reading. It is called at most once
   KeyExpiry(
       Catalog catalog,
       IdSource ids,
@@ -105,8 +107,13 @@ final class KeyExpiry {
     private final Map<String, Row<Count>> orphans = new HashMap<>();
     private final Deque<Entry> history = new ArrayDeque<>();
     private Optional<VersionId> current = Optional.empty();
+
+    /// Whether `history` lacks the newest entries, because there are more than `WINDOW_ENTRIES`.
     private boolean truncated;
+
+    /// Whether the bucket has object lock enabled.
     private boolean lockable;
+
     private long destroyed;
 
     Evaluation(BucketName bucket, ObjectKey key) {
@@ -173,6 +180,8 @@ final class KeyExpiry {
           ExpiryPlan.of(
               List.copyOf(history), entry -> expiryMillis(rule.value(), entry), nowMillis);
       for (Listed listed : plan.destroy()) {
+        // `plan.hide()` means that the current version expires while an older one stays. A delete
+        // marker must be added first, or the older version would become current.
         if (plan.hide() && current.equals(Optional.of(listed.version()))) {
           hide(rule, listed);
         }
@@ -227,6 +236,9 @@ final class KeyExpiry {
           && version.stored().details().lock().holds(nowMillis, false);
     }
 
+    /// Executes a command under the three conditions that the class comment lists.
+    ///
+    /// @param count a change to the version's download count that expects the revision last read
     private void execute(Row<StoredKeepRule> rule, RecordChange count, CatalogCommand<?> command) {
       var _ =
           records.change(

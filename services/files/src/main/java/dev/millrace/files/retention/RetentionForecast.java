@@ -35,9 +35,11 @@ import java.util.stream.Stream;
 /// Predicts when the versions of a file will expire or be locked, either as things stand or after a
 /// planned write, move or undelete. It changes nothing. Thread-safe.
 ///
-/// It applies three settings of one bucket: Millrace's own keep rule (see `StoredKeepRule`), the S3
-/// lifecycle rules, and the default object lock. The `why` command, the console, links and previews
-/// get all their expiry dates and locks from this class.
+/// It applies three settings of one bucket: the S3 lifecycle rules, the default object lock, and
+/// Millrace's own *keep rule* (`StoredKeepRule`). A keep rule can expire a version a fixed time
+/// after it was replaced, or after a time that grows with each request for it (`byRequests`). The
+/// `why` command, the console, links and previews get all their expiry dates and locks from this
+/// class.
 ///
 /// A *history* is the list of a key's versions and delete markers, newest first, so the current
 /// version has index 0. An `end` is an expiry time, and `NEVER` means that the version doesn't
@@ -48,6 +50,9 @@ public final class RetentionForecast {
   /// A version or a delete marker, which may not exist yet.
   ///
   /// @param ref its current location, if it exists
+  /// @param marker whether it is a delete marker
+  /// @param storedMillis when it was committed in this store. This differs from `createdMillis`
+  ///   only for an imported version
   /// @param details called only if a rule needs the tags or the lock
   public record Version(
       Optional<ObjectRef> ref,
@@ -335,6 +340,8 @@ public final class RetentionForecast {
                 || rule.filter().hasTags(version.details().get().tags()));
   }
 
+  /// Returns when the keep rule expires a version, or empty if it never does. A user's explicit
+  /// request to keep the version can postpone that time.
   private Optional<Long> keptUntil(
       StoredKeepRule rule, Version version, Optional<Version> successor) {
     if (!rule.byRequests() && successor.isEmpty()) {

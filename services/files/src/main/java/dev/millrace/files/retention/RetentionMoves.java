@@ -77,6 +77,12 @@ public final class RetentionMoves implements MoveParticipant {
         catalog, catalog.query(new CatalogQuery.GetBucket(bucket)), clock.currentMillis());
   }
 
+  /// Adds to `plan` what the destination's rules would do to each file that `rename` moves. It
+  /// leaves out the files that won't move: those that changed after the preview and, if the user
+  /// chose to skip conflicts, those whose new name is taken by another file.
+  ///
+  /// @param source the rules of the bucket that the files leave
+  /// @param target the rules of the destination bucket
   private void addFiles(
       Renamed rename,
       Move move,
@@ -105,6 +111,8 @@ public final class RetentionMoves implements MoveParticipant {
         });
   }
 
+  /// Describes the destination bucket's keep rule, if the files come from another bucket and the
+  /// rule expires anything.
   private Optional<String> keepRule(Renamed rename) {
     BucketName target = rename.to().bucket();
     return target.equals(rename.from().bucket())
@@ -139,6 +147,7 @@ public final class RetentionMoves implements MoveParticipant {
         .map(rule -> "The lifecycle rule '" + Text.printable(rule.id()) + "' of bucket " + target);
   }
 
+  /// Returns the changes that move the request counts of these keys' versions to their new names.
   @Override
   public List<RecordChange> changesForBatch(Move move, List<MovedKey> keys) {
     // All keys of one command are in the same bucket.

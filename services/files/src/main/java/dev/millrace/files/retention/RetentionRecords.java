@@ -35,7 +35,9 @@ final class RetentionRecords {
     }
   }
 
-  /// How long one request keeps a version. The `DUE` index was built with this value.
+  /// The retention period of rules that count requests: such a rule keeps a version for one period
+  /// per request. The stored value is the one with which the `DUE` index was built, so that a
+  /// change to the configured period can be detected.
   record Period(long millis) {}
 
   /// The keep rules, keyed by bucket name. While a bucket has a rule, the catalog writes a
@@ -99,7 +101,8 @@ final class RetentionRecords {
     return SURVEYS.put(bucket.value(), new Survey(Optional.empty()));
   }
 
-  /// Returns the rule for the results of jobs that have no named output.
+  /// Returns the rule for the results of jobs that have no named output. It keeps each version for
+  /// one [Period] per request (at least one period), and takes effect immediately.
   static StoredKeepRule jobResultsRule(long bucketId) {
     return new StoredKeepRule(bucketId, Optional.empty(), true, 0);
   }

@@ -14,7 +14,8 @@ import java.util.function.Predicate;
 
 /// Counts the versions in a bucket that a keep rule ([StoredKeepRule]) would expire, to preview the
 /// rule's effect. The bucket's versions are passed to `test`, which returns false when the limit on
-/// counted versions has been passed.
+/// counted versions has been passed. A version is *due* if it expires as soon as the rule takes
+/// effect.
 final class RuleCount implements Predicate<Entry> {
   /// The maximum number of versions to read.
   private static final int MAX_COUNTED_VERSIONS = 500_000;
@@ -22,7 +23,10 @@ final class RuleCount implements Predicate<Entry> {
   private final Records records;
   private final BucketName bucket;
   private final StoredKeepRule rule;
+
+  /// How long each download keeps a version, under a rule that counts downloads (*requests*).
   private final long periodMillis;
+
   private final long takesEffectMillis;
   private final boolean hasRequestCounts;
   private long versionsSeen;
@@ -93,6 +97,9 @@ final class RuleCount implements Predicate<Entry> {
     return countedAll();
   }
 
+  /// Returns when a version expires under the rule, or empty if it never does.
+  ///
+  /// @param count the version's download count, and any time until which a user asked to keep it
   private Optional<Long> expiry(Entry entry, Count count) {
     return rule.expiryMillis(
             entry.listed().storedMillis(), entry.replacedMillis(), count.requests(), periodMillis)

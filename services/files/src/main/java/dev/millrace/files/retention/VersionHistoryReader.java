@@ -36,6 +36,8 @@ final class VersionHistoryReader {
 
   /// Finds a version in its history, and fails if it has been destroyed.
   static Position positionOf(Catalog catalog, ObjectVersion version) {
+    // `last` is the position of the entry visited before. Counting restarts at the current version,
+    // because the listing may start over.
     var last = new AtomicReference<Optional<Position>>(Optional.empty());
     visitKey(
         catalog,

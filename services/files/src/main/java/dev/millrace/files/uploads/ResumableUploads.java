@@ -44,6 +44,11 @@ import java.util.regex.Pattern;
 
 /// Implements resumable uploads for all callers. All their state is stored in the catalog.
 /// Thread-safe. See decision 40.
+///
+/// A client creates an upload with the file's length, and then appends bytes at the upload's
+/// offset. After an interruption, it asks for the offset and continues from there. The bytes are
+/// committed in parts. An unfinished upload has an `OPEN` record, and a completed one has a
+/// `FINISHED` record.
 public final class ResumableUploads {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
 
@@ -204,6 +209,8 @@ public final class ResumableUploads {
       return runningAppends.run(
           key(id),
           () -> {
+            // Write parts until the body has no bytes left. Before each further part, check again
+            // that the upload still exists and that no other request has moved its offset.
             Upload latest = body.readNextBlock() ? writePart(first.orElseThrow(), body) : before;
             while (body.readNextBlock()) {
               Optional<Row<OpenUpload>> row = records.get(OPEN, key(id));

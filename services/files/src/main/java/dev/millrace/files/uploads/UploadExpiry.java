@@ -55,6 +55,8 @@ public final class UploadExpiry {
   public void step() {
     deleteExpired(OPEN, OpenUpload::upload);
     deleteExpired(FINISHED, upload -> upload);
+    // Each resumable upload keeps its parts under its own key. `MultipartRows.FOLDER` holds the
+    // parts of S3 multipart uploads instead, which `multipart.sweep()` cleans up.
     parts.eachUpload(key -> {
       if (!key.equals(MultipartRows.FOLDER) && records.get(OPEN, key).isEmpty()) {
         parts.destroy(key);

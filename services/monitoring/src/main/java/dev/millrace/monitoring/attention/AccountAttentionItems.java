@@ -78,6 +78,8 @@ public record AccountAttentionItems(
   /// or output folder the caller can at least partly read, with advice on whom to tell.
   private Stream<Item> rules(Caller caller) {
     List<Item> managed = managedRules(caller).toList();
+    // Any other rule appears under the name of the first such folder. Its owner is mentioned unless
+    // that is `HOME`, the built-in administrator identity, which isn't a person.
     return Stream.concat(
         managed.stream(),
         ruleRecords.blocked().stream()

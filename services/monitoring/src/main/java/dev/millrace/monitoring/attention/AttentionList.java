@@ -31,6 +31,9 @@ import java.util.stream.Stream;
 /// recordings with findings, and the user's own blocked rules, failed jobs, shares and upload
 /// links. The list is computed for each request from what the caller may currently read. Only the
 /// "seen" marks are stored, and they contain no paths. Thread-safe.
+///
+/// @param findings provides the items for analysed recordings
+/// @param own provides the items for the user's own rules, jobs, shares and upload links
 public record AttentionList(
     Records records,
     UnreviewedAnalyses findings,
@@ -81,10 +84,16 @@ public record AttentionList(
         recordings.hasAnalyses());
   }
 
-  /// Marks items as seen, or with `undo` as unseen. The caller's own items are matched by the stem
-  /// of their id, which omits the final number, so an item that has changed since it was listed is
-  /// still found. Any other id is passed to `findings` as an analysis. Only the marks that turn out
-  /// to be `Personal`, which apply to the caller alone, are stored here.
+  /// Marks items as seen, or with `undo` as unseen. There are two kinds of item:
+  ///
+  /// - The caller's own items have ids that end in a number which changes with the item, such as
+  ///   `upload-ID.4` for an upload link that has received four files. They are matched without that
+  ///   number (by their *stem*), so an item that has changed since it was listed is still found.
+  /// - Any other id is taken to be an analysis. If the caller may write to its result or recording,
+  ///   `findings` marks it for everyone, and stores that mark itself.
+  ///
+  /// The marks on the caller's own items, and on analyses that the caller may only read, are
+  /// `Personal`: they apply to the caller alone, and are stored here.
   private void mark(Caller caller, Marks request) {
     if (request.ids().size() > AttentionOperations.MOST_MARKED) {
       throw new MillraceException(

@@ -60,6 +60,7 @@ public final class BackupHealth {
           disks.disksOf(target.address()).stream()
               .filter(it -> it.lastGoodMillis().isPresent())
               .toList();
+      // If it is unknown whether a disk is the store's, it counts as neither separate nor shared.
       good.stream()
           .filter(it -> !it.onStoreDisk().orElse(true))
           .forEach(it -> it.lastGoodMillis().ifPresent(offStoreDiskMillis::add));
@@ -91,6 +92,7 @@ public final class BackupHealth {
             () -> Stream.concat(targetProblems().values().stream(), sharedDiskProblems()).toList());
   }
 
+  /// Returns `otherAlerts` plus an alert for each problem of a target or disk, by alert key.
   public Map<String, String> addTo(Map<String, String> otherAlerts) {
     Map<String, String> alerts = new TreeMap<>(otherAlerts);
     targetProblems()

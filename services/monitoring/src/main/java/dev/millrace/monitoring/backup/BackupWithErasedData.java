@@ -17,8 +17,10 @@ public record BackupWithErasedData(String target, Optional<Long> untilMillis) {
   /// Returns the targets that may still contain data erased at the given time. Targets that have
   /// been removed from the store are unknown, and so not included.
   ///
-  /// A target or disk may contain the data unless its `cleanMillis` is later than the erasure. No
-  /// pruning time is predicted for a target that still belongs to the original store after a
+  /// Each target and disk has a `cleanMillis`: data that was deleted before that time is gone from
+  /// it. So it may contain the erased data unless its `cleanMillis` is later than the erasure.
+  ///
+  /// No pruning time is predicted for a target that still belongs to the original store after a
   /// restore (its `owner` is empty), or that has snapshots written by another store (`held`).
   public static List<BackupWithErasedData> of(Catalog catalog, long erasedMillis) {
     var records = new BackupRecords(catalog);

@@ -81,7 +81,10 @@ public final class DiskRecords {
 
   /// Finds a disk among the target's `disks`, or creates its initial record. The first disk to be
   /// recorded inherits the times in the target's record, which may be older than disk records. A
-  /// further disk starts with no good backup, and may hold any deleted data (`cleanMillis` is 0).
+  /// further disk starts with no good backup.
+  ///
+  /// A disk no longer holds the data that was deleted from the store before its `cleanMillis`. For
+  /// a further disk that time is 0, which means that it may hold any deleted data.
   private StoredDisk findOrInitial(
       List<StoredDisk> disks, BackupRecords.StoredTarget target, String name) {
     return disks.stream()
@@ -142,7 +145,8 @@ public final class DiskRecords {
 
   /// Returns the target's record, updated to summarise its disks. As the time of the last good
   /// backup, it takes the disks' backup time that is closest to now, rather than the latest one.
-  /// That way, a clock that was once ahead has no lasting effect.
+  /// That way, a clock that was once ahead has no lasting effect. It also takes the earliest
+  /// `cleanMillis`, because deleted data is gone from the target only when it is on no disk.
   private BackupRecords.StoredTarget summarise(
       BackupRecords.StoredTarget target, List<StoredDisk> disks) {
     long now = clock.currentMillis();

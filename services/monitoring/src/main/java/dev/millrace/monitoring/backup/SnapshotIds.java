@@ -26,6 +26,8 @@ public record SnapshotIds(
   /// Each list keeps only this many of the newest ids, so that everything fits into one record.
   private static final int MAX_IDS = 2500;
 
+  /// Returns the state after the writing or deletion of these snapshots has started. They are no
+  /// longer expected, so their absence doesn't count as a loss.
   public SnapshotIds withUnsettled(List<String> ids) {
     return new SnapshotIds(minus(expected, ids), plus(unsettled, ids), missing, damaged, held);
   }

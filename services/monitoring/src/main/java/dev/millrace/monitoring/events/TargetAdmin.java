@@ -131,8 +131,9 @@ public final class TargetAdmin {
     });
   }
 
-  /// Resets the count of lost events, and moves the cursor past any changes that were dropped while
-  /// no node was sending.
+  /// Resets the count of lost events for one bucket's subscription to a target. Events come from
+  /// the bucket's change feed, which keeps only the latest `FeedEntry.CAPACITY` changes. If changes
+  /// were dropped before any node sent them, the subscription's cursor is moved past those too.
   private void forgetLoss(Row<Subscription> row) {
     Subscription subscription = row.value();
     var feed = new Feed(catalog, subscription.bucket());

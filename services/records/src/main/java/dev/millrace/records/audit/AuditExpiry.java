@@ -18,7 +18,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// Deletes old audit log entries, on request or according to the retention rule. Thread-safe.
+/// Deletes old audit log entries, on request or according to the retention rule. Entries are first
+/// stored in batches, and later join a hash chain ([AuditChain]) that makes tampering detectable,
+/// so they are deleted from both places. Thread-safe.
 public final class AuditExpiry {
   /// The kind of the retention rule, which is a single record stored under the empty key.
   static final Kind<AuditRule> RULE =

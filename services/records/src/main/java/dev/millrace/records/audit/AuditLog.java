@@ -38,7 +38,8 @@ final class AuditLog {
     return new AuditChain(records).tryToExtend() ? IN_CHAIN : "";
   }
 
-  /// Returns the next, older parts after a cursor, or an empty list at the end of the log.
+  /// Returns the next, older parts after a cursor, or an empty list at the end of the log. The keys
+  /// of both batches and blocks sort newest first, so a listing in key order goes back in time.
   List<Part> partsAfter(String cursor) {
     if (cursor.startsWith(IN_CHAIN)) {
       return rows(Block.KIND, cursor.substring(IN_CHAIN.length()))

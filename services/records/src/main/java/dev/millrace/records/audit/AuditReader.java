@@ -18,7 +18,8 @@ import java.util.Optional;
 /// The operations that read and verify the audit log. Thread-safe.
 public final class AuditReader {
 
-  /// The maximum number of pages that one request reads, which bounds a search for a rare user.
+  /// The maximum number of times that one request fetches more of the log. This bounds a search
+  /// that matches few entries, such as one for a user who is rarely active.
   private static final int MAX_PAGES_PER_REQUEST = 40;
 
   private final Records records;
@@ -54,9 +55,10 @@ public final class AuditReader {
         page.next());
   }
 
-  /// Returns one page of matching entries. The log is read in *parts*, each of which is a group of
-  /// entries that are stored together. A cursor can point only between parts, so a page may exceed
-  /// the requested limit. A page may also be empty and yet have a cursor for the next one.
+  /// Returns one page of matching entries. The log is read backward in time, in *parts*, each of
+  /// which is a group of entries that are stored together. A cursor can point only between parts,
+  /// so a page may exceed the requested limit. A page may also be empty and yet have a cursor for
+  /// the next one. A limit of 0 asks for the largest page.
   private AuditPage read(ReadAudit request) {
     int limit =
         request.limit() > 0 ? Math.min(request.limit(), Limits.PAGE_ENTRIES) : Limits.PAGE_ENTRIES;

@@ -61,6 +61,8 @@ public final class AuditSearch {
     return Optional.empty();
   }
 
+  /// Returns the number of the first block that has an entry at or after this time, or of the last
+  /// block if none has. The blocks up to number `ends.deleted()` no longer exist.
   private long firstBlockFrom(long millis) {
     long low = ends.deleted() + 1;
     for (long high = ends.last(); low < high; ) {

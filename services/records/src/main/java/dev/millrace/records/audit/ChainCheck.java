@@ -28,6 +28,8 @@ final class ChainCheck {
   private final Records records;
   private final AuditChain chain;
   private final List<String> problems = new ArrayList<>();
+
+  /// The limits of this verification. Each text completes the sentence "This does not prove …".
   private final List<String> unproven = new ArrayList<>();
 
   /// The block number from the head that the user saved earlier, or 0.
@@ -60,6 +62,7 @@ final class ChainCheck {
       problems.add(
           "there are blocks after the end of the chain: they were added, or the end was changed");
     }
+    // Blocks are numbered from 1, so the newest deleted block's number is also how many are gone.
     long deleted = walk(ends);
     if (savedHeadNumber > ends.last()) {
       problems.add(
@@ -84,6 +87,8 @@ final class ChainCheck {
         problems.isEmpty(), entries, ends.last() + ":" + ends.hash(), problems, unproven);
   }
 
+  /// Appends the newest entries to the chain, so that they are verified too. Gateways write entries
+  /// in batches, which no hash protects until they have been turned into blocks of the chain.
   private void extend() {
     try {
       long added = chain.extend();

@@ -51,6 +51,7 @@ final class JobOutputs {
         .filter(outputs -> !outputs.isEmpty());
   }
 
+  /// Whether the job analysed patient recordings. Also true if the job's record has been deleted.
   boolean mayBeAnalysis(JobId job) {
     return spec(job).map(spec -> spec.program().isAnalysis()).orElse(true);
   }

@@ -113,6 +113,8 @@ record AccountLinks(
                     "account '%s': it is a local account: 'millrace sign-in ls' lists the others"
                         .formatted(name));
               }
+              // The second argument is `enabled`. `active()` is false if the account is disabled or
+              // suspended.
               return account
                   .with(account.role(), account.active(), account.mayRunCommands())
                   .withExternal(Optional.empty())

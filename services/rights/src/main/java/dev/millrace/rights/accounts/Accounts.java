@@ -207,7 +207,10 @@ public final class Accounts {
   }
 
   /// Stores the sign-in settings from a node's settings file, and then periodically checks for
-  /// users who have left, until the returned registration is closed.
+  /// users who have left the company, until the returned registration is closed.
+  ///
+  /// @param file the sign-in settings from that file
+  /// @param duties runs the check as a background task
   public Registration startSignInChecks(String node, Map<String, String> file, Duties duties) {
     return signInAdmin.start(node, file, duties);
   }
@@ -309,6 +312,9 @@ public final class Accounts {
   /// Returns an account as a caller with its current permissions, for work that the store does on
   /// its behalf. Empty if the account is disabled or removed. The id may also be that of
   /// `Caller.HOME`, the administrator who has access to the node's data directory.
+  ///
+  /// No session or key is involved, so the caller's credential id is an empty string. The work
+  /// counts as confidential, so a policy that denies plain HTTP doesn't limit it.
   public Optional<Caller> caller(String id) {
     return id.equals(Caller.HOME.id())
         ? Optional.of(Caller.HOME)

@@ -96,6 +96,7 @@ public final class DepartedUserCheck {
   /// sign-in settings have been stored, in which case their revision is 0.
   void runWhenDue() {
     StoredSettings.Loaded loaded = settings.load();
+    // The directory and the provider each have an interval. If both are set up, use the shorter.
     Duration pause =
         loaded.settings().has(SignInKey.LDAP_URL)
             ? Duration.ofSeconds(loaded.settings().number(SignInKey.LDAP_CHECK_SECONDS))
@@ -142,14 +143,16 @@ public final class DepartedUserCheck {
         links.stream().filter(link -> !link.ldap() && !link.suspended()).toList();
     boolean providerIsUp =
         attempt(problems, () -> checkProvider(loaded, active, refreshPause, problems));
-    // Suspend the OpenID accounts that haven't signed in for the configured number of days plus the
-    // provider's recent downtime. For example, with 30 days and a two-day outage, the limit is 32
-    // days. The downtime grows while the provider fails, and shrinks as fast while it works.
+    // The provider's recent downtime grows while the provider fails, and shrinks as fast while it
+    // works.
     long downMillis =
         Math.clamp(
             before.providerDownMillis() + (providerIsUp ? -passedMillis : passedMillis),
             0,
             MAX_OUTAGE_GRACE.toMillis());
+    // Suspend the OpenID accounts that haven't signed in for the configured number of days plus the
+    // downtime, as it was before this check or as it is now, whichever is longer. For example, with
+    // 30 days and a two-day outage, the limit is 32 days.
     long suspendBeforeMillis =
         now
             - Math.min(
@@ -215,6 +218,8 @@ public final class DepartedUserCheck {
     }
   }
 
+  /// Tests the OpenID provider's settings, and then uses the stored refresh tokens to find out
+  /// whether the provider still accepts their owners.
   private void checkProvider(
       StoredSettings.Loaded loaded,
       List<ExternalLink> active,

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Validates the restrictions on new keys and tokens, and applies them to callers. Thread-safe.
+/// Validates the restrictions on new access keys and tokens, and applies them to callers. A *limit*
+/// (`KeyLimit`) confines a key to some of its account's permissions, and optionally to one bucket
+/// or folder. Thread-safe.
 record KeyLimits(Catalog catalog, Records records) {
   private static final Duration LONGEST_LIFETIME = Duration.ofDays(36_500);
 
@@ -31,11 +33,13 @@ record KeyLimits(Catalog catalog, Records records) {
           "lifetime of a token or key: not between 1 ms and 100 years: choose a lifetime in this range, or omit it");
     }
     if (limit.isPresent()) {
+      // A restricted key can't share, because a link or an ACL would outlive the key.
       if (limit.get().rights().isEmpty() || limit.get().rights().contains(Right.SHARE)) {
         throw MillraceException.invalid(
             "permissions of a restricted key: they must not be empty or include 'share': choose one or more of read, write and delete");
       }
       records.requireFormat(FeatureFormat.INDEXES);
+      // This query fails if the bucket doesn't exist.
       limit.get().bucket().ifPresent(name -> catalog.query(new CatalogQuery.GetBucket(name)));
     }
   }

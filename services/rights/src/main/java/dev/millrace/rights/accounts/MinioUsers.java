@@ -254,6 +254,8 @@ record MinioUsers(
         new ArrayList<>(
             keys.changesToSetKey(
                 caller, parent.value(), new ChosenKey(key.accessKey(), key.secretKey(), terms)));
+    // Rewrite the account unchanged, so that the commit fails and is retried if the account was
+    // changed in the meantime.
     changes.add(Account.KIND.replace(parent, parent.value()));
     parts.records().change(changes);
     return new Imported(Optional.of(parent.value().name()), differences);
@@ -274,6 +276,8 @@ record MinioUsers(
                     .formatted(Text.printable(name))));
   }
 
+  /// Translates MinIO's policies, given as JSON by policy name, into the record that attaches them
+  /// to an account or group. Whatever the translation changes is described in `differences`.
   private Stored translated(
       String sourceName, Map<String, String> policies, List<String> differences) {
     Map<String, String> texts = new TreeMap<>();

@@ -45,6 +45,8 @@ public final class PasswordThrottle {
             new Counter("pair " + address + " " + truncatedName, 10, Duration.ofSeconds(30)),
             new Counter("name " + truncatedName, 50, Duration.ofSeconds(10)),
             new Counter("address " + address, 100, Duration.ofSeconds(3)));
+    // Count the attempt before the check, so that concurrent guesses can't exceed the limits. It is
+    // given back unless the password turns out to be wrong.
     take(counters);
     boolean wrong = false;
     try {

@@ -37,6 +37,8 @@ record RootAccount(
   }
 
   private Account apply(String id, String secret, boolean useSecretAsPassword) {
+    // Use the administrator who already has this key, or else the account that is named after the
+    // key's id. If there is neither, create an enabled administrator who may run commands.
     String name = AdaptedNames.candidatesFor(id).getFirst();
     Optional<Row<Account>> row =
         keys.administratorWithUnrestrictedKey(id).or(() -> accountLookup.find(name));

@@ -19,6 +19,10 @@ import java.util.stream.Stream;
 /// The operations that enable and disable the second factor of a local or LDAP account. Enabling it
 /// requires the password rather than a session, because an account that must have a second factor
 /// can't get a session until it has one.
+///
+/// The second factor is a time-based one-time code (TOTP), and is enabled in two steps. `begin`
+/// stores a new secret as unconfirmed, and returns it for the user's authenticator app. `confirm`
+/// checks a code from that app, activates the factor, and returns recovery codes and a session.
 record SecondFactors(
     Accounts.Parts parts, AccountLookup accountLookup, Users users, SignIn signIn) {
   private static final int RECOVERY_CODES = 10;
@@ -53,6 +57,7 @@ record SecondFactors(
   private SecondFactorConfirmed confirm(Caller caller, AccountOperations.SignIn request) {
     Account account = authenticateWithoutFactor(request.name(), request.password(), caller);
     SecondFactor proven = signIn.requireCode(account, request.code().orElse(""), caller.address());
+    // Each recovery code is written in groups of four characters, separated by hyphens.
     List<String> codes =
         Stream.generate(() ->
                 Totp.base32(parts.randomBytes(RECOVERY_CODE_BYTES))
@@ -64,6 +69,7 @@ record SecondFactors(
         codes, signIn.beginSession(confirmed, request.label().orElse(""), caller.address()));
   }
 
+  /// Verifies the password, and fails if the account already has a second factor.
   private Account authenticateWithoutFactor(String name, String password, Caller caller) {
     Account account =
         signIn.verifyPassword(name, password, caller.address()).orElseThrow(SignIn::refusal);

@@ -36,7 +36,8 @@ record SessionRules(Supplier<SignInSettings> settings) {
     return createdMillis + lifetimeMillis;
   }
 
-  /// The latest expiry that the idle timeout allows for any session.
+  /// Returns when a session that is used now expires if it then stays idle. A timeout of 0 minutes
+  /// means that idle sessions don't expire.
   long idleEndMillis(long nowMillis) {
     int minutes = settings.get().number(SignInKey.IDLE_MINUTES);
     return minutes == 0 ? Long.MAX_VALUE : nowMillis + Duration.ofMinutes(minutes).toMillis();

@@ -92,6 +92,7 @@ final class SetupLink {
                 new MillraceException(
                     ErrorCode.ACCESS_DENIED,
                     "link: it is invalid or has already been used: sign in, or open the link that 'millrace up' prints"));
+    // The last argument allows the administrator to run commands.
     var user =
         new AddUser(request.name(), Role.ADMINISTRATOR, Optional.of(request.password()), true);
     Account account = users.add(caller, user, List.of(KIND.delete(nonce)));

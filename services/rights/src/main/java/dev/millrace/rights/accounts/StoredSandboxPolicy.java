@@ -42,6 +42,8 @@ public final class StoredSandboxPolicy implements SandboxSettings {
     return policyIn(records.get(KIND, ""));
   }
 
+  /// Returns the stored policy. A store that an earlier release created may have none, and then
+  /// allows only the full sandbox.
   private static SandboxPolicy policyIn(Optional<Row<SandboxPolicy>> row) {
     return row.map(Row::value).orElse(SandboxPolicy.FULL_ONLY);
   }
@@ -66,6 +68,8 @@ public final class StoredSandboxPolicy implements SandboxSettings {
         });
   }
 
+  /// Returns the policy, and whether the store is a single node that only its owner uses. Only then
+  /// may the owner run programs without any sandbox.
   private SandboxPolicyState state(boolean inCluster) {
     SandboxPolicy policy = policy();
     return new SandboxPolicyState(

@@ -128,6 +128,7 @@ final class StoredSettings {
       Loaded before = load();
       Map<String, String> changes = new HashMap<>(file);
       Map<String, String> nodes = new HashMap<>(before.nodes());
+      // An empty value resets a setting that this node set earlier, unless the file still has it.
       for (String path : before.nodes().keySet()) {
         if (nodes.remove(path, node)) {
           changes.putIfAbsent(path, "");

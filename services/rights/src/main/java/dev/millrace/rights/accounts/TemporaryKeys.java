@@ -68,6 +68,8 @@ final class TemporaryKeys {
         account.name(), id, key.secret(parts.keys()), key.sessionToken(parts.keys()), end);
   }
 
+  /// Looks up the access key that requested a temporary key. It must be an unrestricted permanent
+  /// key of the same account.
   private StoredKey.Parent parent(Account account, String id) {
     return records
         .get(StoredKey.PERMANENT, id)

@@ -11,6 +11,8 @@ import dev.millrace.model.cluster.Liveness;
 final class HealthSummary {
   private HealthSummary() {}
 
+  /// Summarizes the cluster's status or, on a single machine, its redundancy report (the ledger).
+  /// `ledger(false)` doesn't check the disks or wait for a fresh count.
   static Health of(Admin admin) {
     return admin.cluster().status().map(HealthSummary::of).orElseGet(() -> of(admin.ledger(false)));
   }

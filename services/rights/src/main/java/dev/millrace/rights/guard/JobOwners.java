@@ -28,6 +28,7 @@ final class JobOwners {
 
   /// Whether the caller owns the job. Returns false for a job that does not exist.
   boolean owns(Caller caller, JobId job) {
+    // The outer `Optional` is empty if the job isn't found, and the inner one if it has no owner.
     var found = cache.get(job);
     if (found.isEmpty()) {
       found =

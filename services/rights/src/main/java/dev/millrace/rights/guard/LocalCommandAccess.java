@@ -25,7 +25,8 @@ public final class LocalCommandAccess implements Millrace {
   public LocalCommandAccess(Millrace node, Catalog catalog, IdSource ids, Clock clock) {
     this.node = node;
     this.audit = Audit.shortLived(new Records(catalog), clock, ids);
-    // No policy restricts someone who has direct access to the data directory.
+    // No policy restricts someone who has direct access to the data directory. The two lambdas
+    // say that no `Deny` statement applies, and that versions may be permanently deleted.
     this.guard = new Guard(node, catalog, audit, ids, (_, _, _) -> false, _ -> true);
   }
 

@@ -34,6 +34,8 @@ import java.util.function.Function;
 /// Each method passes on the key that `permissions.require` returns, rather than the requested one.
 /// The two differ in the system buckets `.inputs` and `.programs`, where every user's keys are
 /// mapped into a private prefix.
+///
+/// `withRedactedErrors` removes from an error anything that only administrators may see.
 final class UserFiles implements Files {
   private final Files files;
   private final UserPermissions permissions;
@@ -41,6 +43,11 @@ final class UserFiles implements Files {
   private final DenyCheck denials;
   private final Consumer<ObjectRef> destroyCheck;
 
+  /// @param files file access without permission checks
+  /// @param puts stores files under version ids that the user can't choose
+  /// @param denials applies the `Deny` statements of S3 policies. They matter here for tags, which
+  ///   have no Millrace permission of their own
+  /// @param destroyCheck throws if destroying versions is disabled for this user
   UserFiles(
       Files files,
       UserPermissions permissions,
@@ -146,6 +153,7 @@ final class UserFiles implements Files {
             requested.allVersions(),
             requested.after(),
             requested.limit());
+    // A user who can't read the whole prefix gets a listing of only the parts that they can see.
     return withRedactedErrors(() ->
         permissions.may(Right.READ, bucket, prefix)
             ? files.list(request)

@@ -43,6 +43,9 @@ import java.util.function.Supplier;
 /// Each `permitted` method checks one part of a request, and returns that part with the keys that
 /// `permissions.require` returned. These differ from the requested keys in the system buckets
 /// `.inputs` and `.programs`, where every user's keys are mapped into a private prefix.
+///
+/// The `redacted` methods and `withRedactedErrors` remove details that the user may not see from
+/// error messages and job descriptions.
 final class UserJobs implements Jobs {
   private final Jobs jobs;
   private final UserPermissions permissions;
@@ -277,6 +280,7 @@ final class UserJobs implements Jobs {
   /// the job's spec.
   private JobSpec requireRunnable(JobId id) {
     Explanation from = jobs.explain(requireOwnedByCaller(id), Integer.MAX_VALUE);
+    // If this job reused another job's result, `computed()` is that other job.
     JobSpec computed = from.computed().spec();
     if (!permitted(computed.program(), computed.options()).equals(computed.program())
         || !from.inputs().stream()

@@ -122,6 +122,9 @@ final class UserPermissions {
   /// Returns the parts of a bucket under `prefix` on which the user has some permission. Use it for
   /// a prefix that the user may not read as a whole.
   List<VisibleListing.Part> visiblePrefixesUnder(BucketName bucket, String prefix) {
+    // In an ordinary bucket, each grant gives a part. In `.results` and `.logs`, each of the user's
+    // jobs does. If the prefix already starts with a whole job id, it belongs to a job that the
+    // user may not read, so nothing is visible.
     Stream<VisibleListing.Part> parts;
     if (!bucket.system()) {
       parts =

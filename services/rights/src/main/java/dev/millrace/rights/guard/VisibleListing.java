@@ -62,9 +62,12 @@ final class VisibleListing {
     return kept;
   }
 
-  /// Adds the parts in key order until the page is full. A part appears either as one folder or as
-  /// its own keys. It is skipped if its folder has already been returned or, if it has no folder,
-  /// if it is unreadable or all its keys have been returned.
+  /// Adds the parts in key order until the page is full. A part appears in one of two ways:
+  ///
+  /// - As one folder, if it lies within a subfolder of the listed prefix (see [#folderOf]). It is
+  ///   skipped if that folder has already been returned.
+  /// - Otherwise, as its own keys. It is skipped if it is unreadable, or if all its keys have been
+  ///   returned.
   private ListPage fill(List<Part> parts) {
     for (Part part : parts) {
       Optional<String> folder = folderOf(part);
@@ -101,6 +104,8 @@ final class VisibleListing {
     return last.isPresent() && KEY_ORDER.compare(key, last.get().key()) <= 0;
   }
 
+  /// Whether the cursor has passed all of a part's keys. For the part `a/b/`, that is true of a
+  /// cursor at `a/c`, but not of one at `a/b/x`, which is still inside the part.
   private boolean isFullyListed(Part part) {
     return isAtOrBeforeCursor(part.prefix()) && !last.orElseThrow().key().startsWith(part.prefix());
   }
@@ -122,6 +127,7 @@ final class VisibleListing {
                 remainingEntries()));
     entries.addAll(page.entries());
     folders.addAll(page.commonPrefixes());
+    // Move the cursor to the last entry or the last folder, whichever sorts later.
     if (!page.entries().isEmpty()) {
       Listed entry = page.entries().getLast();
       last =

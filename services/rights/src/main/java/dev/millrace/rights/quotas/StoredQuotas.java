@@ -51,6 +51,9 @@ public final class StoredQuotas {
 
   /// Charges a bucket to the quota of the account that created it. Does nothing until the store has
   /// been upgraded to data format 9, which is when the usage counting cursor first exists.
+  ///
+  /// @param account the account's id. It is stored in the bucket's `Quota`, whose limits are kept.
+  ///   That record's last component, an account name, is always empty for a bucket
   public void recordCreator(BucketName bucket, String account) {
     if (records.cursor().isPresent()) {
       Records.retry(() ->
@@ -63,7 +66,9 @@ public final class StoredQuotas {
     }
   }
 
-  /// Returns the alerts that are now active, by key.
+  /// Returns a message for each bucket or account that has nearly used up its quota, by alert key.
+  /// An alert is raised at 90% of the quota (`Quota.NEARLY_FULL`). It then stays active until usage
+  /// falls below 85%, so that it doesn't flap when usage hovers around one threshold.
   ///
   /// @param activeAlerts the alerts that were active until now
   public Map<String, String> alerts(Map<String, String> activeAlerts) {

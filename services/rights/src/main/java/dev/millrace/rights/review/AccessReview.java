@@ -44,8 +44,13 @@ final class AccessReview {
   private final Caller reviewer;
   private final Millrace millrace;
   private final S3Findings s3;
+
+  /// The file or folder that the reviewer asked about, or empty to review all buckets.
   private final Optional<ReviewTarget> reviewTarget;
+
+  /// The places to examine: only `reviewTarget` if it is present, and otherwise each bucket.
   private final List<ReviewTarget> reviewTargets;
+
   private final List<User> users;
   private final Map<String, String> accountNamesById;
 
@@ -206,6 +211,8 @@ final class AccessReview {
     return found.stream();
   }
 
+  /// Describes the access that a share link gives to one of its files or folders. The finding
+  /// concerns the link's creator and its recipient, and carries an action that revokes the link.
   private AccessFinding of(Link link, KeyScope scope) {
     String detail =
         (link.recipient().isPresent()

@@ -20,6 +20,10 @@ import java.util.Optional;
 
 /// The operations that list who has access to files, and revoke that access. Thread-safe. See
 /// decision 102.
+///
+/// A *place* is the bucket, folder or file to review, or empty for all buckets. A *finding* is one
+/// way in which someone can access files there. It consists of the entry to display and, if the
+/// access can be revoked here, the action that revokes it (`end`).
 public final class AccessReviews {
   /// A search for public files reads all versions. If it takes longer than this, its result is
   /// cached for a multiple of the time that it took, so that a page that displays it can't keep the
@@ -53,6 +57,8 @@ public final class AccessReviews {
     return new AccessReview(caller, access.as(caller), s3, place);
   }
 
+  /// Lists the entries, sorted by the mechanism that grants the access (`by`) and then by grantee.
+  /// The request may select only S3 policies and ACLs, or only one account's access and links.
   private AccessReport list(Caller caller, ListAccess request) {
     AccessReview review = review(caller, request.place());
     request.user().ifPresent(review::requireAccount);

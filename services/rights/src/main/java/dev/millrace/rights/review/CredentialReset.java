@@ -23,6 +23,8 @@ import java.util.stream.Gatherers;
 /// Revokes all credentials, for use after a theft. Thread-safe.
 ///
 /// @param kinds the kinds of records that are credentials or belong to one
+/// @param replaceHomeToken replaces the administrator token in a standalone node's data directory.
+///   A cluster doesn't need this, because its token changes with the master key
 public record CredentialReset(
     Records records,
     List<Kind<?>> kinds,

@@ -19,6 +19,9 @@ public interface S3Findings {
   /// The effect of an account's or group's policy on one bucket.
   ///
   /// @param allows false if the rule describes what the policy denies
+  /// @param where the bucket, as `BUCKET/`
+  /// @param detail a description for people, such as `the policy 'p' of the group g, on lab/*`
+  /// @param policy the policy's name
   record AccountRule(
       boolean allows, Set<Right> rights, String where, String detail, String policy) {}
 

@@ -106,6 +106,7 @@ public record ImportedSettings(Access access, S3Guard s3, AccessRules rules, Rec
         && maySwitchDialect(request, current, digests)) {
       usesMinioDialect = true;
       digests.put(DIALECT, Dialect.MINIO.name());
+      // The switch changes how an existing policy behaves, so report the policy as updated.
       current
           .policy()
           .ifPresent(

@@ -74,6 +74,8 @@ public record ImportedVersions(Catalog catalog, Function<Caller, Files> files, A
         });
   }
 
+  /// Prepares the target bucket for an import: creates it if it doesn't exist, and turns on the
+  /// features that the import needs.
   private void begin(Caller caller, ImportNeeds needs) {
     new Records(catalog).requireFormat(FeatureFormat.INDEXES);
     ObjectStore objects = files.apply(caller).objects();

@@ -35,6 +35,9 @@ public final class Imports {
   /// Creates the target bucket unless it exists, and reports whether the bucket keeps old versions.
   /// It sends the creation command even for an existing bucket, and a cluster rejects that command
   /// until all its nodes can store imported data.
+  ///
+  /// A bucket keeps old versions if its versioning is enabled. In any other bucket, `replaces()` is
+  /// true.
   static TargetBucket prepare(ObjectStore objects, TargetBucket target) {
 
     var settings = target.versioned() ? BucketSettings.VERSIONED : BucketSettings.UNVERSIONED;
@@ -52,6 +55,7 @@ public final class Imports {
           "bucket '" + marker.bucket() + "': it does not keep versions: enable versioning");
     }
     ObjectRef current = ObjectRef.current(marker.bucket(), marker.key());
+    // In a versioned bucket, deleting a key without naming a version only adds a delete marker.
     var _ = objects.delete(current, ObjectCondition.NONE, false);
     return Operation.NONE;
   }

@@ -11,6 +11,10 @@ final class MinioActions {
   /// Returns the actions that a MinIO statement can name in order to allow or deny `action`. MinIO
   /// has no ACLs, so ACL actions require access to the bucket policy.
   ///
+  /// Two of the actions are Millrace's own: `TAG_NEW_OBJECT` sets tags as part of an upload, and
+  /// `SHARE_NEW_OBJECT` grants access as part of an upload. Allowing `PutObject` also allows
+  /// `TAG_NEW_OBJECT`, and no statement denies it separately.
+  ///
   /// @param allows true for an `Allow` statement, false for a `Deny`
   static Stream<S3Action> actionsCheckedFor(S3Action action, boolean allows) {
     return switch (action) {

@@ -56,6 +56,9 @@ import java.util.function.UnaryOperator;
 /// The [ObjectStore] that the handler of an S3 request sees. Each method lists the S3 actions that
 /// authorize it, and forwards the call only if the request's [S3Permit] includes one of them.
 /// Thread-safe.
+///
+/// A call such as `permit.requireOnKey(bucket, key, A, B)` throws unless the action A or B was
+/// allowed on that key. It returns the backend, to which the method then forwards the call.
 record PermittedObjects(S3Permit permit) implements ObjectStore {
   private static ObjectStore objects(Millrace backend) {
     return backend.files().objects();
@@ -156,6 +159,8 @@ record PermittedObjects(S3Permit permit) implements ObjectStore {
         .anyMatch(to -> !to.equals(acl.owner()) && !to.equals(permit.ownerOf(bucket)));
   }
 
+  /// Requires read permission for a conditional write or delete whose outcome would reveal
+  /// something about the object's content.
   private void requireReadFor(ObjectCondition condition, ObjectRef ref) {
     if (condition.revealsContent()) {
       permit.requireOnVersion(ref, GET_OBJECT);

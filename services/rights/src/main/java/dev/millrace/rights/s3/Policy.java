@@ -129,6 +129,8 @@ record Policy(List<Statement> statements) {
           && conditions.stream().allMatch(it -> it.holds(context.apply(it.key()), variables));
     }
 
+    /// Whether the statement is public as AWS defines it: it allows everyone, and no condition
+    /// restricts the callers.
     boolean isPublic() {
       return allows
           && principals.values.contains("*")
@@ -150,6 +152,9 @@ record Policy(List<Statement> statements) {
   /// unless one of its patterns excludes the whole target.
   static boolean mayMatchObjectsAt(Choice resources, ReviewTarget reviewTarget) {
     String name = reviewTarget.bucket() + "/" + reviewTarget.prefix();
+    // A `NotResource` pattern excludes the whole target if it matches the target's name, doesn't
+    // depend on the user, and, for a folder, ends in `*` so that it covers everything inside too.
+    // For a negated field, `has` is true if no pattern does that.
     if (resources.negated()) {
       return resources.has(pattern ->
           !pattern.contains(USER_NAME)
@@ -170,6 +175,7 @@ record Policy(List<Statement> statements) {
   /// of the pattern matches `prefix` exactly. The part never needs to extend past the first `*`.
   /// For example, `lab/scans/*.dcm` matches under `lab/`, because its leading part `lab/` does.
   private static boolean matchesUnder(String pattern, String prefix) {
+    // The leading part is also never longer than twice the prefix, which bounds the work.
     int star = pattern.indexOf('*');
     return IntStream.rangeClosed(
             1, Math.min(star < 0 ? pattern.length() : star + 1, 2 * prefix.length()))

@@ -58,6 +58,8 @@ final class PolicyFindings {
             .getOrDefault(
                 principal, open ? BucketFindings.EVERYONE : "(the accounts of the condition)");
     String detail = "the bucket policy allows " + describe(statement);
+    // The last argument says why a grant to everyone currently has no effect, for example because
+    // the bucket blocks public access. It is empty if the grant is in effect.
     var entry =
         new AccessEntry(
             AccessFinding.id(bucket, principal, detail),
@@ -150,7 +152,9 @@ final class PolicyFindings {
   }
 
   /// Maps an S3 action to the Millrace permission that it amounts to, if any. An action that can
-  /// change who has access counts as sharing.
+  /// change who has access counts as sharing. The switch is on what the action requires of its
+  /// caller, which can differ from the result: listing multipart uploads (`WRITE_PREFIX`) requires
+  /// write permission, but only reads.
   private static Stream<Right> rightsOf(S3Action action) {
     return switch (action.need()) {
       case ACCOUNT, ANY_RIGHT -> Stream.empty();

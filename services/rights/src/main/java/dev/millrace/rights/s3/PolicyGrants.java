@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 
 /// Converts an account's S3 policies to grants (Millrace's own permissions on a bucket or folder),
 /// for the interfaces other than S3, which can't evaluate policies. Only unconditional access to a
-/// whole bucket or folder is converted. Pure.
+/// whole bucket or folder is converted. `Deny` statements are ignored here: the caller subtracts
+/// them from the grants afterwards. Pure.
 record PolicyGrants(Policy policy) {
   private static final Map<Right, S3Action> ACTIONS =
       Map.of(

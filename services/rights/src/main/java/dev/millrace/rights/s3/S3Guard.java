@@ -139,6 +139,7 @@ public final class S3Guard implements S3Access {
     rules.setDialect(bucket, next, audit.entryAsChange(caller, "set-dialect", bucket + " " + word));
   }
 
+  /// Whether the caller is assumed to expect MinIO's behaviour, such as ignored ACL headers.
   private boolean expectsMinio(Caller caller) {
     return dialect == Dialect.MINIO || isImportedFromMinio(caller);
   }
@@ -155,6 +156,9 @@ public final class S3Guard implements S3Access {
 
   @Override
   public boolean isPlainObject(BucketName bucket, String key) {
+    // An object is *plain* if deleting it would leave nothing behind: the bucket keeps no old
+    // versions, and no other key lies under `key/`. The listing may return the key itself, if it
+    // ends in `/`, so two entries are enough to tell.
     Files files = access.as(Caller.HOME).files();
     return files.objects().bucket(bucket).settings().versioning() == BucketSettings.Versioning.OFF
         && files

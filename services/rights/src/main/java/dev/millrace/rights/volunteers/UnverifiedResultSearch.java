@@ -169,6 +169,7 @@ public final class UnverifiedResultSearch {
     boolean pending = false;
     for (Row<History> row : volunteers.suspensionHistories()) {
       Search search = searches.computeIfAbsent(row.key(), _ -> new Search(row.value().name()));
+      // The search starts only when all the volunteer's jobs are in the index.
       if (row.value().indexed() || indexOlderJobs(row, search)) {
         // Recheck the reported jobs first. Their files may have been replaced or deleted, which
         // makes room for more reports.
@@ -198,6 +199,8 @@ public final class UnverifiedResultSearch {
     }
   }
 
+  /// Reports a job if it still has current files, and otherwise withdraws its report.
+  /// `entry.certain()` is false if the job only may have used this volunteer.
   private void checkJobFiles(Search search, JobId job, Entry entry) {
     Page<StoredVersion> files = catalog.query(new CatalogQuery.FindJobFile(job));
     if (files.entries().isEmpty()) {
@@ -262,6 +265,9 @@ public final class UnverifiedResultSearch {
     return page.last();
   }
 
+  /// Examines one page of the records that list each job's volunteers (`SOURCES`). It deletes a
+  /// record and its index entries once the catalog has no such job and no longer reports its id as
+  /// in use.
   private synchronized void deleteRecordsOfRemovedJobs() {
     Page<Row<Sources>> page = records.list(SOURCES, "", sweptUpTo, PAGE_JOBS);
     List<JobId> jobs = page.entries().stream().map(row -> JobId.parse(row.key())).toList();

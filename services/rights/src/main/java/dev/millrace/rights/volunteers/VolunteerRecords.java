@@ -193,6 +193,9 @@ public final class VolunteerRecords implements VolunteerLedger {
   @Override
   public void noteUnchecked(JobId job, Set<VolunteerId> volunteers) {
     List<String> ids = volunteers.stream().map(VolunteerId::toString).sorted().toList();
+    // The job has a `Sources` record that lists the volunteers, and one index entry per volunteer.
+    // First delete the entries of volunteers that the earlier record lists, but `ids` doesn't. If
+    // there are none of those and `ids` is empty, nothing needs to be written.
     List<RecordChange> changes = new ArrayList<>();
     records
         .get(UncheckedJobs.SOURCES, job.toString())
@@ -231,7 +234,9 @@ public final class VolunteerRecords implements VolunteerLedger {
         .collect(Collectors.toMap(Row::key, row -> row));
   }
 
-  /// Returns the change that marks a volunteer as suspended in its history.
+  /// Returns the change that marks a volunteer as suspended in its history. It preserves the
+  /// history's `indexed` flag, which says whether all the volunteer's jobs are in the index of jobs
+  /// with unverified results.
   RecordChange suspension(Row<Token> token) {
     String id = token.value().id();
     boolean indexed =
@@ -268,7 +273,8 @@ public final class VolunteerRecords implements VolunteerLedger {
 
   /// Records a gateway's address, so that volunteers and logged-in clients can fail over to it.
   /// Returns the addresses of all gateways to pass on to volunteers, or an empty list if there are
-  /// no volunteers.
+  /// no volunteers. Until the cluster has been upgraded to the format of release 0.7, the address
+  /// is recorded only if there are volunteers.
   public List<GatewayAddress> advertise(NodeId gateway, Supplier<GatewayAddress> address) {
     boolean hasVolunteers = !records.list(TOKENS, "", Optional.empty(), 1).entries().isEmpty();
     if (hasVolunteers || records.isFormatEnabled(FeatureFormat.RELEASE_07)) {

@@ -43,7 +43,11 @@ import java.util.Set;
 final class CommandDecider {
   private final Rows rows;
   private final long timeMillis;
+
+  /// The time against which object locks are checked. After a clock jump it can be earlier than
+  /// `timeMillis`, so that no lock expires too soon.
   private final long lockCheckMillis;
+
   private final int format;
   private final List<CatalogRecord> records;
 
@@ -93,6 +97,7 @@ final class CommandDecider {
       case CatalogCommand.CondemnChunks condemn -> condemn(condemn);
       case CatalogCommand.ReplaceChunks replace -> replaceChunks(replace);
       case CatalogCommand.RewrapKeys rewrap -> rewrap(rewrap);
+      // `CatalogCore` has already checked that the sender still holds the balancer's lease.
       case CatalogCommand.Fenced<?> fenced -> decide(fenced.command());
       case CatalogCommand.ChangeRecords change ->
           RecordRows.decide(rows.view(), change.changes(), records);

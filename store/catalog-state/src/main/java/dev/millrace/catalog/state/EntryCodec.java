@@ -36,7 +36,9 @@ public final class EntryCodec {
 
   /// Returns the lowest feature format that a cluster must be using before its log accepts a
   /// command. A master from an older release would stop at a command that it doesn't know. No
-  /// cluster has a format older than [FeatureFormat#IDS].
+  /// cluster has a format older than [FeatureFormat#IDS], so commands that need only that format
+  /// are always accepted. A higher number is a newer format, and a command that wraps another needs
+  /// the higher of their two formats.
   public static int requiredFormat(CatalogCommand<?> command) {
     if (command instanceof CatalogCommand.CreateBucket(_, StoragePolicy.Erasure _)
         || command instanceof CatalogCommand.SetBucketPolicy(_, StoragePolicy.Erasure _, _)) {
@@ -121,6 +123,8 @@ public final class EntryCodec {
   }
 
   /// Builds the bytes of a `LogEntry` in the given format, from commands that are encoded already.
+  /// The entry has up to two times: `millis` dates its changes, and `earliestMillis`, a lower bound
+  /// on the true time, decides whether locks have expired.
   public static byte[] entry(EntryTime time, List<byte[]> commands, int format) {
     long timeMillis = time.millis();
     OptionalLong earliest = time.earliestMillis();

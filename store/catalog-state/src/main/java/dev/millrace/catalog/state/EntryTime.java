@@ -16,7 +16,8 @@ import java.util.OptionalLong;
 /// [Clock#TOLERANCE], and the date is allowed to go back.
 ///
 /// @param millis the timestamp of the entry's changes
-/// @param earliestMillis a lower bound on the true time; absent before format 11
+/// @param earliestMillis a lower bound on the true time, against which locks are checked. It is
+///   absent in entries written in a data format before `FeatureFormat.RELEASE_05`
 public record EntryTime(long millis, OptionalLong earliestMillis) {
   public static EntryTime of(long millis) {
     return new EntryTime(millis, OptionalLong.empty());

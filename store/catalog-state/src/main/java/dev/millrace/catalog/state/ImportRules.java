@@ -42,6 +42,7 @@ record ImportRules(ObjectState state, long lockMillis) {
 
   private StoredVersion object(ObjectCommand.ImportObject command) {
     Bucket bucket = state.bucket(command.bucket());
+    // If a version with this id already exists, the command is a repetition and changes nothing.
     if (state.find(bucket, command.key(), Optional.of(command.id())).orElse(null)
         instanceof StoredVersion repeated) {
       return repeated;
@@ -87,6 +88,9 @@ record ImportRules(ObjectState state, long lockMillis) {
     return Done.DONE;
   }
 
+  /// Whether the imported entry becomes its key's null version. An empty version id means that the
+  /// source is unversioned. The entry is then treated like any upload, which is a null version
+  /// unless this bucket has versioning enabled. Otherwise, it is one if it was at the source.
   private static boolean becomesNullVersion(Bucket bucket, ImportOrder order) {
     return order.versionId().isEmpty()
         ? bucket.settings().replaces()
@@ -140,7 +144,8 @@ record ImportRules(ObjectState state, long lockMillis) {
       throw NotFoundErrors.version(command.ref());
     }
     ObjectDetails before = version.stored().details();
-    // Without an origin it is unknown who set each tag or lock, so nothing may be removed.
+    // A version with an origin may be updated unless it was amended here. Without an origin, it is
+    // unknown who set each tag or lock, so the update may only add to them.
     boolean onlyAdds =
         command.tags().entrySet().containsAll(before.tags().entrySet())
             && (before.lock().equals(ObjectLock.NONE) || before.lock().equals(command.lock()));

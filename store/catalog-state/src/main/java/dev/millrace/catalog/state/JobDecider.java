@@ -139,6 +139,9 @@ final class JobDecider {
 
   /// The options as the job's row stores them. Older masters drop the fields that they don't know,
   /// and all replicas must store the same row.
+  ///
+  /// An overwrite policy without a cutoff gets the catalog's current sequence number as its cutoff,
+  /// which identifies the files that are written after the job was accepted.
   private JobOptions toStore(JobOptions options) {
     return options
         .withSandbox(keepSandbox ? options.sandbox() : Optional.empty())
@@ -288,6 +291,7 @@ final class JobDecider {
     }
     Bucket bucket = rows.requireBucket(reuse.bucket());
     Optional<RecordedResult> recorded = rows.result(reuse.result());
+    // Here, `sources` are the earlier result's files, which are copied. They aren't job inputs.
     List<StoredVersion> sources =
         recorded.map(result -> rows.versions(result.location())).orElse(List.of());
     if (recorded.isEmpty() || sources.isEmpty()) {
@@ -538,6 +542,7 @@ final class JobDecider {
     return Done.DONE;
   }
 
+  /// Ends a job, and removes everything from its record that could contain data from its inputs.
   Done redact(CatalogCommand.RedactJob redact) {
     rows.job(redact.id())
         .ifPresent(job -> {
@@ -548,6 +553,7 @@ final class JobDecider {
     return Done.DONE;
   }
 
+  /// Adds the record of an ended job from a backup, unless the job already exists.
   Done restore(Job job) {
     if (job.state().ended() && rows.job(job.id()).isEmpty()) {
       records.add(new CatalogRecord.JobSet(storable(job)));

@@ -37,7 +37,9 @@ import org.jspecify.annotations.Nullable;
 /// An imported version has a second row in `version_ids`, under its *alias*, which is the id that
 /// it had at its source. *Kin* are jobs that can reuse parts of each other's results, and they
 /// share a hash. A *condemned* chunk must never be referenced again. It has two rows: the first has
-/// the time at which it was condemned as its value, and the second has no value.
+/// the time at which it was condemned as its value, and the second has no value. `held` has the
+/// inputs whose chunks a job keeps until it ends. A job's *descendants* are the versions that it
+/// produced, and the jobs that reused or read its result.
 ///
 /// Object keys contain no NUL byte, so versions sort in the order of their keys: every version of
 /// `a` comes before every version of `a!`.

@@ -14,6 +14,8 @@ import java.util.List;
 final class LeaseRows {
   private LeaseRows() {}
 
+  /// Handles a command that stores a lease. If the lease is newer than the stored one, this adds
+  /// the change to `records`. The tables are changed only later, when `put` applies it.
   static Done decide(CatalogView view, Lease lease, List<CatalogRecord> records) {
     if (epoch(view, lease.name()) < lease.epoch()) {
       records.add(new CatalogRecord.LeaseSet(lease));

@@ -41,7 +41,10 @@ final class Listing {
   private final Optional<Long> asOf;
   private final boolean walksVersions;
   private final long bucketId;
+
+  /// The encoded bucket id, with which the key of each of the bucket's rows begins.
   private final byte[] bucket;
+
   private final byte[] prefix;
   private final byte[] delimiter;
 
@@ -49,6 +52,9 @@ final class Listing {
   private final List<String> commonPrefixes = new ArrayList<>();
   private Optional<ListRequest.Cursor> last = Optional.empty();
   private byte[] startRow;
+
+  /// The object key of the row that was listed last. A key's versions are stored newest first, so a
+  /// row is the current version if its key differs from this one.
   private byte[] previousKey = {};
 
   Listing(Rows rows, long bucketId, ListRequest request, Optional<Long> asOf) {
@@ -126,10 +132,14 @@ final class Listing {
     return false;
   }
 
-  /// In a listing as of an earlier catalog position, skips a version that was stored after that
-  /// position, or a key that was deleted at the time. Returns whether it skipped anything. A later
-  /// null version (one written without versioning) stays visible, because it may have replaced the
-  /// version that was current then.
+  /// Skips what a listing as of an earlier catalog position must not show, and returns whether it
+  /// skipped anything. There are two cases:
+  ///
+  /// - The row was stored after that position. Only this row is skipped. The exception is a null
+  ///   version (one written without versioning) that isn't a delete marker. It stays visible,
+  ///   because it may have replaced the version that was current at that position.
+  /// - The row is a delete marker that already existed at that position. The key was deleted at the
+  ///   time, so all its remaining versions are skipped too.
   private boolean skipIfInvisible(CatalogView.RowCursor cursor, byte[] key, long position) {
     ListingRow row = ListingRow.read(cursor.value());
     if (row.sequence() > position && (row.deleteMarker() || !row.nullVersion())) {

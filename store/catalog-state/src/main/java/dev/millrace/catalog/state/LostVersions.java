@@ -24,6 +24,9 @@ public final class LostVersions {
   /// and that `current` lacks. The oldest version of each key comes first.
   public static List<ObjectRef> of(CatalogView diverged, CatalogView current) {
     Rows rows = new Rows(current);
+    // Versions are numbered in the order of their commits. The first pass finds the sequence number
+    // of the last version that both catalogs share. An earlier version that `current` lacks was
+    // deleted there rather than lost.
     long[] lastShared = {0};
     forEach(
         diverged,
@@ -32,6 +35,7 @@ public final class LostVersions {
             lastShared[0] = version.sequence();
           }
         });
+    // The second pass collects the later versions whose ids `current` doesn't have under any name.
     List<ObjectRef> lost = new ArrayList<>();
     forEach(
         diverged,

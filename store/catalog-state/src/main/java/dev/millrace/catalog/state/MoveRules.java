@@ -45,6 +45,8 @@ final class MoveRules {
   /// How many more versions this command may move before it exceeds its limit.
   private int versionsLeft = ObjectCommand.Move.VERSIONS;
 
+  /// @param lockCheckMillis the time against which object locks are checked. After a clock jump it
+  ///   can be earlier than the command's time, so that no lock expires too soon
   MoveRules(ObjectState state, long lockCheckMillis, ObjectCommand.Move command) {
     this.state = state;
     this.lockCheckMillis = lockCheckMillis;
@@ -150,6 +152,8 @@ final class MoveRules {
   /// versions.
   ///
   /// @param history oldest first
+  /// @param mayBeNull whether the key's null version (the one written without versioning) may
+  ///   remain the null version at the destination
   private List<ObjectVersion> move(List<ObjectVersion> history, KeyMove key, boolean mayBeNull) {
     List<ObjectVersion> moved = new ArrayList<>();
     for (ObjectVersion before : history) {

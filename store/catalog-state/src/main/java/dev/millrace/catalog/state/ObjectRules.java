@@ -27,6 +27,9 @@ import java.util.Optional;
 final class ObjectRules {
 
   private final ObjectState state;
+
+  /// The time that decides whether an object lock has expired. It is the time of the command,
+  /// except that it lags behind after a clock jump, so that the jump can't end a lock early.
   private final long lockCheckMillis;
 
   ObjectRules(ObjectState state, long lockCheckMillis) {
@@ -80,6 +83,7 @@ final class ObjectRules {
   /// Checks that a copy that shares its source's chunks still refers to the current ones. A change
   /// of storage policy may have replaced the chunks since the copy read them.
   private static void requireCurrentChunks(Stored source, Stored copy) {
+    // `key()` is the content's data key. A copy that shares its source's chunks has the same one.
     if (source.key().equals(copy.key())
         && source.content() instanceof Content.Chunked(Manifest current)
         && copy.content() instanceof Content.Chunked(Manifest copied)
@@ -151,6 +155,7 @@ final class ObjectRules {
           case Amendment.Retain retain -> {
             ObjectChecks.requireObjectLock(bucket);
             if (!lock.allows(retain.retention(), lockCheckMillis, retain.bypassGovernance())) {
+              // Leave out the legal hold, so that the error gives the retention as the reason.
               throw new ObjectLock(lock.retention(), false).refusal(ObjectRef.of(version));
             }
             yield details.with(new ObjectLock(retain.retention(), lock.legalHold()));

@@ -10,10 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Stops a job from silently overwriting files that its [Overwrite] policy protects. Depending on
-/// the policy, a conflict either fails the command or produces a warning. The check examines the
-/// list of changes (records) that a catalog command has produced, so it covers every way in which a
-/// command adds or deletes files.
+/// Stops a job from silently overwriting files that its [Overwrite] policy protects, such as a file
+/// that someone has changed since the job was accepted. Depending on the policy, a conflict either
+/// fails the catalog command that publishes the job's outputs, or produces a warning. The check
+/// examines the list of changes (records) that the command has produced, so it covers every way in
+/// which a command adds or deletes files.
 final class OverwriteCheck {
   private final Rows rows;
   private final Map<JobId, Optional<Overwrite>> policies = new HashMap<>();

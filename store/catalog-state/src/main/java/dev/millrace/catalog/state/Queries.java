@@ -26,7 +26,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Executes catalog queries against a view of the tables.
+/// Executes queries against a read-only view of the catalog (the metadata database). Each table is
+/// sorted by binary row keys, which `Keys` builds. Most queries seek to a key, and scan rows until
+/// their page is full. An empty key is the start of a table, and `Keys.after` gives the position
+/// just after the previous page's last row.
 public final class Queries {
   /// The maximum number of versions that one page of a search examines.
   private static final int MAX_SCANNED_VERSIONS = 50_000;
@@ -71,6 +74,7 @@ public final class Queries {
           case CatalogQuery.ListRecords list -> RecordRows.page(rows.view(), list);
           case CatalogQuery.GetJob get -> rows.requireJob(get.id());
           case CatalogQuery.ListJobs list -> jobs(list.before(), list.limit());
+          // If the job index can't answer one of these two queries, all jobs are listed instead.
           case CatalogQuery.FindJobs find ->
               JobIndex.find(rows.view(), find).orElseGet(() -> jobs(find.before(), find.limit()));
           case CatalogQuery.FindUnusedJobs find ->
@@ -116,6 +120,9 @@ public final class Queries {
     return page.last();
   }
 
+  /// Lists the chunks in a table that is keyed by chunk id.
+  ///
+  /// @param range the prefix that the row keys must have, or an empty array for the whole table
   private List<ChunkId> chunks(Table table, byte[] range, Optional<ChunkId> after, int limit) {
     List<ChunkId> chunks = new ArrayList<>();
     byte[] first = after.map(chunk -> Keys.after(Keys.chunk(chunk))).orElse(range);
@@ -135,6 +142,8 @@ public final class Queries {
         .collect(Collectors.toUnmodifiableSet());
   }
 
+  /// Lists the jobs that are older than `before`, newest first. A job's row key is its id with all
+  /// bits inverted, so the older jobs are the rows *after* that job's key.
   private Page<Job> jobs(Optional<JobId> before, int limit) {
     byte[] first = before.map(job -> Keys.after(Keys.job(job))).orElse(new byte[0]);
     Page.Filler<Job> page = new Page.Filler<>(limit);
@@ -195,6 +204,8 @@ public final class Queries {
         + ProvenanceCodec.message(reusable.parts()).getSerializedSize();
   }
 
+  /// Returns the jobs that still have a *descendant*: a version that the job produced, or another
+  /// job that reused or read its result.
   private Set<JobId> jobsInUse(List<JobId> jobs) {
     return jobs.stream().filter(rows::hasDescendants).collect(Collectors.toUnmodifiableSet());
   }
@@ -237,6 +248,9 @@ public final class Queries {
     throw new IllegalStateException("bug: no bucket has the id " + place.bucketId());
   }
 
+  /// Returns a page of the versions whose data keys must be re-encrypted (*rewrapped*) after a key
+  /// rotation. It goes through the buckets in order. The bucket in which the previous page ended is
+  /// scanned from the version after `query.after()`, and each later bucket from its start.
   private Page<StoredVersion> versionsToRewrap(CatalogQuery.VersionsToRewrap query) {
     Page.Filler<StoredVersion> page = new Page.Filler<>(query.limit());
     Optional<ObjectRef> after = query.after();
@@ -298,6 +312,8 @@ public final class Queries {
         var key =
             new ObjectKey(new String(Keys.keyOfVersion(cursor.key()), StandardCharsets.UTF_8));
         boolean scanLimitReached = seen >= MAX_SCANNED_VERSIONS;
+        // Add a version (never a delete marker) if it has an ACL or the scan limit is reached. Then
+        // stop if it didn't fit in the page, or if the limit is reached.
         if (RowCodec.version(bucket.name(), key, value) instanceof StoredVersion version
             && (scanLimitReached || !version.stored().details().acl().isEmpty())
             && (!page.add(version, value.length) || scanLimitReached)) {

@@ -64,6 +64,8 @@ final class RecordApplier {
   private final Overlay tables;
   private final Rows rows;
   private final UsageCounter usage;
+
+  // Each of these is true if the log entry's data format includes that kind of bookkeeping.
   private final boolean tracksDescendants;
   private final boolean tracksDroppedCondemnations;
   private final boolean tracksAddedSources;
@@ -286,6 +288,8 @@ final class RecordApplier {
     HistoryRows.remove(tables, job.id());
     tables.remove(Table.JOBS, Keys.job(job.id()));
     job.reusedFrom().ifPresent(origin -> removeDescendant(origin, job.id().value()));
+    // Remove the row through which later jobs could reuse this job's result, unless that row points
+    // to another job.
     Optional<Sha256> key = job.provenance().flatMap(Provenance::result);
     if (key.flatMap(rows::result).filter(row -> row.job().equals(job.id())).isPresent()) {
       tables.remove(Table.RESULTS, key.orElseThrow().value().toArray());
@@ -392,6 +396,7 @@ final class RecordApplier {
       setCounter(Rows.Counter.PARDON, rows.condemnedAtMillis(expired.getLast()).orElseThrow() + 1);
     }
     expired.forEach(this::dropCondemnedMark);
+    // Each mark has two rows: one keyed by chunk for lookups, and one keyed by time for expiry.
     for (ChunkId chunk : condemned.chunks()) {
       dropCondemnedMark(chunk);
       tables.put(Table.CONDEMNED, Keys.condemned(chunk), Keys.number(condemned.timeMillis()));

@@ -74,6 +74,8 @@ public final class RowImport {
         Table.VERSION_IDS,
         Keys.id(version.id()),
         Rows.write(new Rows.Place(row.bucketId(), Bytes.copyOf(key), version.sequence())));
+    // A version that was imported from another S3 server can also be found by its id on that
+    // server, its *alias*.
     Keys.alias(row.bucketId(), version)
         .ifPresent(alias -> changes.put(Table.VERSION_IDS, alias, new byte[0]));
     byte[] object = Keys.object(row.bucketId(), key);
@@ -155,6 +157,8 @@ public final class RowImport {
     Overlay changes = new Overlay(tables);
     try (CatalogView.RowCursor volumes = tables.range(Table.VOLUMES, new byte[0])) {
       for (; volumes.valid(); volumes.next()) {
+        // A chunk's key starts with its volume's key, so `chunks.valid()` is true if the volume has
+        // at least one referenced chunk.
         try (CatalogView.RowCursor chunks = tables.range(Table.CHUNKS, volumes.key())) {
           changes.put(
               Table.VOLUMES,

@@ -55,6 +55,7 @@ final class StepCommit {
   private final Map<Long, BucketName> bucketNames;
   private long idsTaken;
 
+  /// @param records receives the catalog changes that this class decides
   StepCommit(
       CommandDecider decider,
       Rows rows,

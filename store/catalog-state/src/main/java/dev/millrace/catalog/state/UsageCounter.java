@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// is applied. See decision 106.
 ///
 /// Rows that were written before data format 9 are counted in batches while writes continue: first
-/// the `versions` table, then `objects`. A cursor, made of the table number and the last counted
-/// key, ensures that each row is counted exactly once. Nothing is counted until the first batch has
-/// created the cursor.
+/// the `versions` table, then `objects`, which holds each key's current version. A cursor, made of
+/// the table number and the last counted key, ensures that each row is counted exactly once.
+/// Nothing is counted until the first batch has created the cursor.
 ///
 /// For example, the cursor has reached `m.csv` in `versions`. A new version of `a.csv` in the same
 /// bucket is counted immediately, because the scan has already passed it. A new version of `z.csv`
@@ -63,7 +63,8 @@ final class UsageCounter {
             .orElse(null);
   }
 
-  /// Checks a command's decided records against the quotas, without changing any table.
+  /// Checks the changes that a command is about to make (`records`) against the quotas, without
+  /// changing any table.
   ///
   /// @throws MillraceException QUOTA_EXCEEDED
   void requireWithinQuotas(List<CatalogRecord> records) {

@@ -13,8 +13,8 @@ final class UsersVersions {
 
   private UsersVersions() {}
 
-  /// Reads all versions. Their bucket and key are placeholders, because a row's value contains
-  /// neither.
+  /// Reads all versions. A row's value contains neither the bucket nor the key, so every version is
+  /// given the placeholders `BucketName.CATALOG` and `ANY_KEY`, which `action` must not rely on.
   static void forEach(CatalogView view, Consumer<ObjectVersion> action) {
     Map<Long, BucketName> names = new Rows(view).bucketNames();
     try (CatalogView.RowCursor rows = view.rows(Table.VERSIONS)) {

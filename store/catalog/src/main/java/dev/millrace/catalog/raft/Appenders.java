@@ -8,7 +8,9 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 
-/// Creates a Raft server's [Appender]s, and remembers the latest for each follower. Thread-safe.
+/// Creates a Raft server's [Appender]s, each of which replicates the leader's log to one follower.
+/// It remembers the latest appender for each follower, so that `announceCommit` can reach that
+/// follower. Thread-safe.
 final class Appenders {
   /// The key under which this object is stored in the Ratis server's parameters.
   static final String PARAMETER = "millrace.appenders";

@@ -56,7 +56,11 @@ final class CatalogStateMachine extends BaseStateMachine {
   private final Path database;
   private final CheckpointFolder checkpoints;
   private final Consumer<PendingEntry> onDurable;
+
+  /// Called after one of this process's entries has been applied and its callers have their
+  /// results.
   private final Consumer<PendingEntry> onCompleted;
+
   private final Consumer<Throwable> onFailure;
   private final CompletableFuture<Void> leaderReady = new CompletableFuture<>();
   private final ConcurrentMap<Long, PendingEntry> pending = new ConcurrentHashMap<>();
@@ -77,7 +81,10 @@ final class CatalogStateMachine extends BaseStateMachine {
   private volatile RocksTables tables;
   private CatalogCore core;
   private volatile long checkpointIndex = -1;
+
+  /// The index that was last passed to [#retainLogAfter]. `Long.MAX_VALUE` retains no entries.
   private volatile long retainedAfterIndex = Long.MAX_VALUE;
+
   private volatile @Nullable Exception checkpointFailure;
 
   /// @param client the Raft client id under which this process appends entries

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Messages from a diverged master are ignored. The side that has a quorum carries on, and the
 /// other masters set their copies of the catalog aside and start over. A `VoterIdentity` is a
-/// master's identity as a voter in one Raft group.
+/// master's identity as a voter in one Raft group. Its *commit history* describes the log entries
+/// that it knows to be committed, as *runs* of consecutive entries with the same Raft term.
 final class DivergenceDetector {
   private static final Logger LOG = LoggerFactory.getLogger(DivergenceDetector.class);
 

@@ -55,6 +55,10 @@ final class FolderLayout {
   Prepared prepare() {
     try {
       FolderIdentity identity = identity();
+      // The identity file records how far the folder's creation got. In `MAKING`, nothing has been
+      // acknowledged, so everything is created afresh. In `RESTORED`, the tables come from another
+      // catalog, and only the log is created. In `READY`, both exist and are checked. An
+      // interrupted founding of a cluster (`FOUNDING`) must be completed before this call.
       return switch (hasVoted(identity) ? FolderIdentity.State.READY : identity.state()) {
         case MAKING -> {
           CatalogFiles.deleteTree(raft());

@@ -24,7 +24,8 @@ final class FollowerReads {
   /// How long quick queries are skipped after one has failed.
   private static final Duration BACK_OFF = Duration.ofSeconds(2);
 
-  /// The index that a replica must have applied before it can serve a query.
+  /// A read index, together with the replica for which it was requested. A master's replica (its
+  /// copy of the catalog) can be replaced while it runs, and the index is valid only for that one.
   private record ReadPoint(Replica replica, long index) {}
 
   private final VoterMembership membership;
@@ -42,6 +43,8 @@ final class FollowerReads {
 
   /// Serves a query from this master's replica, once it has applied the leader's read index.
   ///
+  /// @param barrier remembers the read index of the caller's previous query, so that this query may
+  ///   not need to ask the leader again
   /// @param timeout the timeout for one call between masters
   <R> R query(CatalogQuery<R> query, ReadBarrier barrier, Duration timeout) {
     Replica replica = membership.replica().orElseThrow(MasterPeers::notLeader);
@@ -63,6 +66,7 @@ final class FollowerReads {
       LongSupplier readIndex = () -> readIndex(replica, quickRequests, QUICK_TIMEOUT);
       return Optional.of(replica.query(query, barrier, readIndex, QUICK_TIMEOUT));
     } catch (MillraceException e) {
+      // Asking the leader wouldn't help with an error in the request itself, or with an interrupt.
       if (e.code().kind() == ErrorCode.Kind.USER || e.code() == ErrorCode.INTERRUPTED) {
         throw e;
       }
@@ -74,6 +78,8 @@ final class FollowerReads {
     }
   }
 
+  /// Waits for the response to the next shared request, and returns its read index. Fails if that
+  /// request was made for a different replica than the one that the query uses.
   private static long readIndex(
       Replica replica, CoalescedRequest<ReadPoint> requests, Duration timeout) {
     ReadPoint point = MasterPeers.await("asking the leader", requests.nextResponse(), timeout);
@@ -96,6 +102,8 @@ final class FollowerReads {
     Replica replica = membership.replica().orElseThrow(MasterPeers::notLeader);
     NodeId leader = replica.leader().orElseThrow(MasterPeers::notLeader);
     State state = membership.state();
+    // Don't vouch for the leader if this replica has diverged or is due to be replaced (`!isFit`),
+    // or if `state` doesn't describe this replica.
     if (!membership.isFit() || !state.voter().equals(Optional.of(replica.voter()))) {
       throw MasterPeers.unavailable("the copy of this one is being replaced");
     }

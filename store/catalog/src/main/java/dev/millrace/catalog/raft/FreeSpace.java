@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// The *reserve* (`reserveBytes`) is thus an amount of free space, whereas the *reserve file*
 /// (`reserveFile`) occupies space. By default, on a large disk, they are 256 MiB and 32 MiB.
+///
+/// Two other parts of the catalog need space. The *tables* hold its current state in RocksDB, and
+/// are written when they are flushed. The *log* is the Raft log, to which each command is appended.
 final class FreeSpace {
   private static final Logger LOG = LoggerFactory.getLogger(FreeSpace.class);
 
@@ -67,7 +70,8 @@ final class FreeSpace {
 
   /// Measures the free space of the disk that holds `folder`.
   ///
-  /// @param reserveBytes the space to keep free, or [CatalogConfig#DEFAULT_FREE_RESERVE]
+  /// @param reserveBytes the space to keep free, or [CatalogConfig#DEFAULT_FREE_RESERVE] to derive
+  ///   it from the size of the disk
   /// @param unflushedBytes supplies the amount of table data that is only in memory and has yet to
   ///   be written
   FreeSpace(Path folder, long reserveBytes, LongSupplier unflushedBytes) {
@@ -141,7 +145,7 @@ final class FreeSpace {
     allocateReserve(freeBytes.get() - VOLUMES_BYTES);
   }
 
-  /// Whether any of the reserve has been released since startup.
+  /// Whether any of the reserve file has been released since startup.
   boolean reserveReleased() {
     return released;
   }
@@ -150,7 +154,7 @@ final class FreeSpace {
     try {
       reserveFile.grow(mostBytes);
     } catch (IOException e) {
-      // Another program took the space, or the disk is unwritable, so the reserve stays smaller.
+      // Another program took the space, or the disk is unwritable, so the file stays smaller.
       LOG.debug("event=catalog-reserve-short reason=\"{}\"", e.toString());
     }
   }

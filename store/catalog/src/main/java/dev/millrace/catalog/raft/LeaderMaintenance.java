@@ -10,6 +10,10 @@ import java.util.Optional;
 /// The leader's periodic upkeep of its Raft group: it helps lagging followers, hands over
 /// leadership if its own disk is damaged or full, and removes voters that are no longer masters. A
 /// [Ticker] calls [#step] about four times a second. Not thread-safe.
+///
+/// Raft is implemented by the Apache Ratis library, in which the leader has one *appender* for each
+/// follower, which sends it the log. A follower's *match index* is the last entry that it is known
+/// to have, and the follower is *lagging* if that is below the leader's commit index.
 final class LeaderMaintenance {
   /// If a lagging follower makes no progress for this many steps, the leader appends a no-op entry,
   /// because Ratis doesn't catch up a follower while the group is idle (RATIS-2523). The wait
@@ -28,7 +32,10 @@ final class LeaderMaintenance {
   private static final class Stall {
     final long matchIndex;
     int steps;
+
+    /// For how many consecutive steps the follower has been responding while it is stuck.
     int stepsResponding;
+
     boolean logChecked;
 
     Stall(long matchIndex) {

@@ -24,6 +24,10 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 /// trusted rejoins with an empty catalog under a new incarnation. The *lineage* is a number that
 /// increases whenever the cluster's catalog is restored or recovered. `FolderIdentity` and
 /// `Lineage` call that number `life()`.
+///
+/// The folder's identity file records a state. It is `MAKING` while an empty folder is being
+/// created. Founding a cluster goes through `FOUNDING` (the old Raft log must still be applied and
+/// deleted) and `RESTORED` (there is no new log yet). A folder with a usable log is `READY`.
 final class MasterFolder {
   private static final long FIRST_INCARNATION = 1;
 

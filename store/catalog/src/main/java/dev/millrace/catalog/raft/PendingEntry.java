@@ -28,6 +28,7 @@ final class PendingEntry {
   private final List<PendingCommand> commands;
 
   /// @param callId an id that is unique within this process
+  /// @param format the catalog's feature format, which selects the rules for executing the commands
   PendingEntry(long callId, EntryTime time, int format, List<PendingCommand> commands) {
     this.format = format;
     this.callId = callId;

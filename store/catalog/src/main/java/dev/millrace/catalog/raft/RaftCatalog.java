@@ -60,6 +60,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   /// entries, and can't become the leader until it has.
   static final int FLUSH_ENTRIES = 500;
 
+  /// A [RaftDivision] is one running server of Apache Ratis (the Raft library), together with the
+  /// catalog tables that it updates. Reopening the catalog after a failure creates a new one.
   private sealed interface State {
     record Running(RaftDivision division) implements State {}
 
@@ -246,6 +248,9 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     };
   }
 
+  /// Appends an entry, which the batcher has assembled from commands, to the Raft log. The batcher
+  /// must be told once when the entry has succeeded or failed. Several code paths can notice that,
+  /// so only the one whose `unregisterPending` call returns true tells it.
   private void append(PendingEntry entry) {
     if (!(state instanceof State.Running running)) {
       entry.fail(ErrorCode.UNAVAILABLE, "catalog: it is not running: try again in a moment");
@@ -268,6 +273,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
             });
   }
 
+  /// Fails an entry whose outcome is unknown: it may or may not have reached the log.
   private static boolean failUndecided(PendingEntry entry) {
     return entry.fail(
         ErrorCode.TIMEOUT,
@@ -327,6 +333,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     }
   }
 
+  /// Performs one round of housekeeping. The *reserve file* is a placeholder that holds disk space
+  /// for emergencies. It is released when the disk is nearly full, and restored when space is back.
   private void step() {
     space.measure();
     switch (state) {

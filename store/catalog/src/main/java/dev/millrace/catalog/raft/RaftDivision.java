@@ -340,6 +340,9 @@ final class RaftDivision implements AutoCloseable {
     }
   }
 
+  /// Returns the applied log entries after `index`, for a backup, until their size reaches
+  /// `limitBytes`. Ratis' own entries are skipped. The result is `Gone` if an entry has already
+  /// been purged. Otherwise, the next checkpoint is asked to keep the entries not yet returned.
   CatalogBackup.Since entriesSince(long index, long limitBytes) {
     RaftLog log = division.getRaftLog();
     long last = lastApplied();

@@ -340,6 +340,7 @@ final class Replica implements AutoCloseable {
     try {
       RaftStorageMetadata vote = raft.getRaftStorage().getMetadataFile().getMetadata();
       votes.copyVote(new VoteFiles.Vote(vote.getTerm(), vote.getVotedFor().toString()));
+      // Keep the newest transfer's folder, because that transfer may still be running.
       division.checkpoints().deleteFailedTransfers(1);
     } catch (IOException e) {
       throw CatalogFiles.failure(Path.of("raft"), e);

@@ -42,6 +42,8 @@ public final class AlertRules {
       Member member = node.member();
       String id = member.id().brief();
       String machine = "machine " + Text.printable(member.machine()) + " (node " + id + ")";
+      // An earlier alert for a lost machine ends only once the node is connected (`OPEN`) and has
+      // reported its usage. Likewise, its disk alerts stay as long as it reports no disks.
       if (member.liveness() == Liveness.LOST) {
         alerts.put(MACHINE_LOST_PREFIX + id, machine + " is lost");
       } else if (member.liveness() != Liveness.OPEN || node.usage().equals(NodeUsage.UNKNOWN)) {

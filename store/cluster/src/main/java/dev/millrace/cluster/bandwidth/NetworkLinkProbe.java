@@ -35,8 +35,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Detects whether this node's own network link is slow. One thread calls [#step]; the rest is
-/// thread-safe. See decision 193.
+/// Detects whether this node's own network link is slow. One background thread calls [#step] about
+/// twice a second; the rest is thread-safe. See decision 193.
 ///
 /// A link is *slow* below 20 Mbit/s, and *very slow* below 2 Mbit/s. Some names in the code call
 /// the link a "line", and say that a very slow link "crawls".
@@ -208,6 +208,7 @@ public final class NetworkLinkProbe {
     if (rate < SLOW_BYTES_PER_SECOND && !isVerySlow()) {
       rate = Math.max(rate, networkRate(transfers.measure(nodes, direction)));
     }
+    // Run the cross-check only if every peer responded promptly to a call without data.
     boolean peersRespond = result.timings().stream().allMatch(Timing::responsive);
     return rate < SLOW_BYTES_PER_SECOND && peersRespond && limitedByPeers(nodes, direction, rate)
         ? NOT_SLOW
@@ -224,9 +225,11 @@ public final class NetworkLinkProbe {
   private long networkRate(Result result) {
     long rate = result.bytesPerSecond();
     List<Timing> all = result.timings().stream().filter(it -> !isCrawling(it.peer())).toList();
-    // A peer is "starved" if even its fastest data call took the whole measurement period. That
-    // counts as congestion only with two peers and some traffic: a single silent peer may be hung,
-    // and a link that carries nothing is down rather than slow.
+    // The network is the bottleneck if, for every peer, calls with data took much longer than empty
+    // calls (`isLimitedByBandwidth`), or even the fastest call with data took the whole measurement
+    // period (`starved`). The latter counts only with two peers and at least one call's worth of
+    // traffic: a single silent peer may be hung, and a link that carries nothing is down rather
+    // than slow.
     boolean congested = all.size() == PEERS_MEASURED && result.carriedBytes() >= PIECE_BYTES;
     boolean networkIsBottleneck =
         !all.isEmpty()

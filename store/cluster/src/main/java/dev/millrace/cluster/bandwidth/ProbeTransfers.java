@@ -87,8 +87,9 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
             .gather(Gatherers.mapConcurrent(nodes.size(), it -> time(it, direction)))
             .toList();
     MachineTraffic after = traffic.get();
-    // Normally, count only the traffic in the measured direction. If empty calls were slow too, the
-    // cause may be heavy traffic in the other direction, so count that as well.
+    // If some peer's pieces took much longer than its empty calls, count only the traffic in the
+    // measured direction. Otherwise the empty calls were about as slow as the pieces. The cause may
+    // then be heavy traffic in the other direction, so count that as well.
     long carriedBytes =
         all.stream().anyMatch(Timing::isLimitedByBandwidth)
             ? direction.bytes(after) - direction.bytes(before)
@@ -101,6 +102,9 @@ record ProbeTransfers(Peers peers, Supplier<MachineTraffic> traffic, Clock clock
     return new Result(rate, carriedBytes, all);
   }
 
+  /// Alternates empty calls and pieces with one peer, until `MAX_PIECES` have been transferred or
+  /// `MEASUREMENT_TIME` has passed. The peer ignores the data of a `DISCARD` call, so that
+  /// procedure serves for both empty calls and uploads.
   private Timing time(NodeId peer, Direction direction) {
     List<Long> pieceNanos = new ArrayList<>();
     long emptyNanos = Long.MAX_VALUE;

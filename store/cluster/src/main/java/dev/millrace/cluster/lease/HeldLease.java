@@ -62,6 +62,8 @@ public final class HeldLease {
     notifyAll();
   }
 
+  /// Whether the lease is neither paused nor ended. On an overloaded machine, `clock.stretch`
+  /// lengthens the time for which a renewal counts.
   public synchronized boolean valid() {
     return !ended && clock.nanoTime() - renewedNanos < clock.stretch(VALID_FOR).toNanos();
   }

@@ -43,7 +43,8 @@ final class LeaseCandidates {
     return Optional.ofNullable(candidates.get(node)).map(LastRequest::request);
   }
 
-  /// Returns the best candidate other than the current holder.
+  /// Returns the best candidate other than the current holder, and forgets the nodes that have
+  /// stopped asking. Nodes that the leader is hearing from (`OPEN`) rank above all others.
   Optional<Member> bestOtherCandidate(
       ClusterMap map, BiPredicate<NodeId, LeaseRequest> hasLease, long nowNanos) {
     candidates.values().removeIf(last -> nowNanos - last.atNanos() >= IDLE_TIMEOUT.toNanos());
@@ -72,9 +73,13 @@ final class LeaseCandidates {
         && !currentPartitions.affects(candidate.id());
   }
 
-  /// Orders nodes from best to worst. In order of importance, a node should be reachable by all
-  /// others, be in service, be outside the leader's failure domain, have the balancer role, and not
-  /// be the leader.
+  /// Orders nodes from best to worst. In order of importance, a node should:
+  ///
+  /// 1. have no broken or slow connection and no hung disk (`Partitions.affects`);
+  /// 2. be in normal service, rather than being drained;
+  /// 3. be outside the failure domain of the leader (the master that grants the lease);
+  /// 4. have the balancer role;
+  /// 5. not be the leader itself.
   private Comparator<Member> preference(ClusterMap map) {
     Partitions currentPartitions = partitions.get();
     String leadersDomain = map.member(leader).map(Member::domain).orElse("");

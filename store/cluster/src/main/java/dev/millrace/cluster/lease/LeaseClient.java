@@ -51,10 +51,12 @@ public final class LeaseClient implements AutoCloseable {
   }
 
   /// Sends one request, and returns the pause before the next. A response with epoch 0 means that
-  /// this node doesn't hold the lease. The other two parameters are status that the leader reports
-  /// (see [LeaseRequest]).
+  /// this node doesn't hold the lease.
   ///
   /// @param idle whether this node has no jobs, so that the lease may pass to a better candidate
+  /// @param refusedReports how many worker reports the balancer has rejected in its epoch. It is
+  ///   passed to the leader for status displays
+  /// @param workerProblems problems with workers, which `millrace health` should report
   public Duration step(boolean idle, long refusedReports, List<Problem> workerProblems) {
     if (lease != null && lease.ended()) {
       endLease();
@@ -75,8 +77,9 @@ public final class LeaseClient implements AutoCloseable {
         interval = response.auxiliary() ? RENEWAL_INTERVAL : STANDBY_INTERVAL;
       } else {
         applyResponse(response.epoch(), sentNanos);
-        interval =
-            lease == null ? Duration.ZERO : RENEWAL_INTERVAL; // the next request frees the lease
+        // If the lease has just ended, send the next request at once: its new nonce frees the
+        // lease.
+        interval = lease == null ? Duration.ZERO : RENEWAL_INTERVAL;
       }
     } catch (MillraceException e) {
       LOG.debug("event=bid-unanswered reason=\"{}\"", e.getMessage());

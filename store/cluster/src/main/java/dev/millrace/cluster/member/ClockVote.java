@@ -28,6 +28,7 @@ public record ClockVote(long millis, long atNanos, boolean confirmed) {
   ///
   /// @param voters the number of voters, including those that didn't respond
   /// @param expectedMillis supplies the time that the clocks would show if none had jumped
+  /// @return empty if there are no readings, or if all of them are implausibly early
   static Optional<ClockVote> of(
       List<Reading> readings, int voters, long nowNanos, LongSupplier expectedMillis) {
     List<Reading> sorted =

@@ -244,6 +244,7 @@ final class NodeWatch implements Registration {
       }
       throw e;
     }
+    // Use the report only if it is from the node's current run, and the node has a session.
     if (report.generation() == member.generation() && sessionListener.session(member).isPresent()) {
       node.usage = report.usage();
       node.localProblems = report.localProblems();
@@ -251,6 +252,7 @@ final class NodeWatch implements Registration {
       node.clockAhead = Duration.ofMillis(report.clockMillis()).minusMillis(clock.currentMillis());
       synchronized (this) {
         table.recordResponse(member.id());
+        // Heartbeats normally report the round trip time. If they have stopped, use the probe's.
         if (table.respondsOnlyToProbes(member.id())) {
           node.roundTrip = Duration.ofNanos(clock.nanoTime() - node.probedNanos);
         }
@@ -272,6 +274,7 @@ final class NodeWatch implements Registration {
     }
   }
 
+  /// Records that a node has opened a session with this leader.
   synchronized void opened(NodeId node, Ready ready) {
     lastReportOf(node).recordReady(ready);
     lastReportOf(node).localProblems = LocalProblems.NONE;

@@ -49,6 +49,9 @@ import org.slf4j.LoggerFactory;
 /// nodes, so that many nodes can serve them. It regularly sends each node an order, which is the
 /// list of file parts that the node should cache. Nothing is persisted, so a new leader counts from
 /// zero. Thread-safe, but only one thread may call [#step].
+///
+/// A file is *popular* from its second download on. A *part* is a few consecutive encrypted frames
+/// of one of its chunks.
 public final class PopularFiles {
   private static final Logger LOG = LoggerFactory.getLogger(PopularFiles.class);
 

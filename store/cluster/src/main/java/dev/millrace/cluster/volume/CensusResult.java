@@ -11,7 +11,7 @@ import java.util.Optional;
 /// the catalog references. It stays valid while chunks are added, because a write succeeds only if
 /// it reaches every node that stores the volume.
 ///
-/// @param epoch the volume's epoch when it was counted
+/// @param epoch the volume's epoch (the change counter of its catalog entry) when it was counted
 /// @param fingerprint the [RedundancyDemand#fingerprint] from before the count, used to notice that
 ///   the file versions with chunks in the volume have changed
 /// @param referenced the number of chunks that file versions and jobs reference
@@ -52,8 +52,8 @@ record CensusResult(
       return missingCount == 0;
     }
 
-    /// Whether the node has a referenced chunk. For an incomplete copy, an empty `missing` means
-    /// that it has none.
+    /// Whether the node has a referenced chunk. If the copy is incomplete but `missing` is empty,
+    /// the node lacks every chunk.
     boolean has(long chunkNumber) {
       return complete() || (!missing.isEmpty() && !missing.contains(chunkNumber));
     }

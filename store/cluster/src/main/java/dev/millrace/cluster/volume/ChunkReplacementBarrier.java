@@ -43,8 +43,9 @@ public final class ChunkReplacementBarrier {
     }
   }
 
-  /// Whether every master has the log entry at `index`. A master has it if it lacks no more entries
-  /// than have been applied since.
+  /// Whether every master has the log entry at `index`. Only the number of entries that a master is
+  /// behind is known. For example, if 3 entries have been applied after `index`, a master that is
+  /// at most 3 entries behind has the entry.
   private boolean allHave(long index) {
     long laterEntries = term.appliedIndex() - index;
     return masters.get().stream().allMatch(master -> master.missingEntries() <= laterEntries);

@@ -12,7 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A snapshot of one volume's chunks, according to the catalog and to each queried node.
+/// A snapshot of one volume's chunks, according to the catalog and to each queried node. A volume
+/// is a group of chunks that are stored on the same nodes, its *members*. Comparing the two views
+/// (a *census*) shows which copies are missing. A chunk is *committed* once the catalog references
+/// it.
 ///
 /// @param referenced the chunks that versions and jobs reference
 /// @param held the intact chunks on each node
@@ -63,6 +66,8 @@ record ChunkSurvey(ChunkSet referenced, Map<NodeId, ChunkSet> held) {
   /// Summarises this survey as the volume's [CensusResult].
   ///
   /// @param hosts the nodes' states from before the survey
+  /// @param fingerprint a fingerprint of the file versions that had chunks in the volume before the
+  ///   survey, used to notice later that they have changed
   CensusResult toCensusResult(
       Volume volumeRow, List<StorageHost> hosts, long fingerprint, long nowNanos) {
     Map<NodeId, CensusResult.Copy> copies = new HashMap<>();

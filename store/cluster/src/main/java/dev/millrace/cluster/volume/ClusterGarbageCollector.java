@@ -88,6 +88,7 @@ final class ClusterGarbageCollector {
     return () -> chunks.forEach(protectedChunks::remove);
   }
 
+  /// Makes one pass: frees the garbage whose grace period is over, and then the old orphans.
   void step() {
     volumeTable.load();
     Optional<ChunkId> after = Optional.empty();

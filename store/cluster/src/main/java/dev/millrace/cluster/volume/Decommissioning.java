@@ -22,6 +22,10 @@ import java.util.stream.Stream;
 /// *inventory* is its own report of its disks and volumes. A volume is *claimed* while background
 /// work runs on it, and its `demand().lost()` is true if a user's file is missing one of its
 /// chunks.
+///
+/// The [Census] finds out which chunks each node holds. From that, the [Ledger] counts the files
+/// that are lost or lack copies. A node is `lostOrGone()` once it has stopped responding
+/// altogether, whether or not it is expected back.
 final class Decommissioning {
   private final MemberRegistry memberRegistry;
   private final VolumeTable volumeTable;
@@ -52,6 +56,8 @@ final class Decommissioning {
     volumeTable.load();
     StorageHosts hosts = storage.hosts();
     Optional<StorageHost> host = hosts.host(node);
+    // `hosts` omits nodes without the storage role, and joining nodes that have no volumes yet.
+    // Neither has data to move.
     if (host.isEmpty()) {
       memberRegistry.setStanding(node, Standing.DRAINED);
     } else if (host.get().serving()) {
@@ -167,8 +173,8 @@ final class Decommissioning {
   }
 
   /// Whether removing the node might lose a chunk. A volume is safe if enough other members have
-  /// complete copies. It is also safe if the node is already lost, and a finished count that
-  /// reflects this has found no lost file in the volume.
+  /// complete copies. It is also safe if the node is already lost and the ledger reports no lost
+  /// file in the volume. That report is trusted only if it isn't provisional (`counting()`).
   private boolean mayHoldLastCopy(StorageHost host) {
     StorageHosts hosts = storage.hosts();
     boolean ledgerReflectsLoss = host.lostOrGone() && !ledger.read().counting();

@@ -96,6 +96,8 @@ final class Ledger {
 
   /// Everything that the figures depend on, apart from the versions themselves.
   ///
+  /// @param domains the number of failure domains that have a storage node, even a lost one
+  /// @param masterDomains see [Scope#masterDomains]
   /// @param silent the nodes that aren't lost but haven't reported an inventory
   /// @param deficitsByVolume the volumes that aren't known to have all their copies
   private record Basis(
@@ -146,6 +148,8 @@ final class Ledger {
   /// The result of the latest count, and what it was based on.
   ///
   /// @param index the catalog's revision when the count began
+  /// @param figures the result. It is `unknown()` if any copy was assumed to be good without being
+  ///   verified
   private record LastCount(
       Basis basis,
       long index,
@@ -171,6 +175,7 @@ final class Ledger {
     }
   }
 
+  /// The buckets' storage policies, as they were at the catalog revision `index`.
   private record Policies(long index, Map<BucketName, StoragePolicy> byBucket) {}
 
   private final Catalog catalog;
@@ -278,6 +283,8 @@ final class Ledger {
     return known == null ? versionsAfter(Optional.empty()).last() : known.quick();
   }
 
+  /// Returns a page of all file versions. Nothing is rewrapped: this borrows the query with which
+  /// key rotation lists versions, and `ofAnyKey` makes it match every version.
   private Page<StoredVersion> versionsAfter(Optional<ObjectRef> after) {
     return catalog.query(CatalogQuery.VersionsToRewrap.ofAnyKey(after));
   }
@@ -352,6 +359,8 @@ final class Ledger {
         && gaps.values().stream().allMatch(Optional.of(Gap.NONE)::equals)) {
       return Optional.empty();
     }
+    // A census is *settled* if no writer could still add chunks to the volume. That holds only as
+    // long as the volume's epoch, the version number of its record, hasn't changed.
     boolean settled =
         status
             .census()

@@ -52,7 +52,10 @@ final class OrphanAges {
 
   /// A volume's orphans, as saved by an earlier leader.
   ///
-  /// @param fingerprints hashes that identify the chunks (see `ChunkSet.bucketFingerprints`)
+  /// @param fingerprints a compact substitute for the list of chunks. A `ChunkSet` divides its
+  ///   chunks into 256 hash buckets, and each fingerprint is the hash of one non-empty bucket
+  /// @param sinceNanos when the orphans were first found, on this leader's clock: the time at which
+  ///   the note was loaded, minus the saved age
   private record Inherited(Set<Long> fingerprints, long sinceNanos) {}
 
   private final LeadershipTerm term;
@@ -72,8 +75,10 @@ final class OrphanAges {
     this.clock = clock;
   }
 
-  /// Records the unreferenced chunks that a census found. While older orphans remain in the volume,
-  /// newer ones aren't tracked.
+  /// Records the unreferenced chunks that a census found. A volume has only one age, so while older
+  /// orphans remain in it, newer ones aren't tracked. For example, if one census finds A and B, and
+  /// the next finds B and C, only B is tracked, and it keeps its age. The age of C starts at the
+  /// first census that no longer finds B, or that follows the sweep of B.
   void recordUnreferenced(VolumeId volume, ChunkSet chunks) {
     unreferencedChunks.merge(
         volume,
@@ -123,9 +128,11 @@ final class OrphanAges {
     loaded = true;
   }
 
-  /// Applies an age saved by an earlier leader to the chunks that it listed.
+  /// Applies an age saved by an earlier leader to the orphans that this leader's census has found.
+  /// Only the chunks in hash buckets whose fingerprint is unchanged take over the age. The others
+  /// may be newer, so they are no longer tracked.
   ///
-  /// @return false if no census has found any of them yet
+  /// @return whether any chunks took over the age
   private boolean adopt(VolumeId volume, Inherited earlier) {
     UnreferencedChunks seen = unreferencedChunks.get(volume);
     if (seen == null) {

@@ -27,6 +27,10 @@ import java.util.function.Function;
 /// or lost. These counts are called the redundancy *ledger*. Pass every version to `add`, which
 /// grades it by the verified copies of its chunks, and then call `result`. `demand` then tells the
 /// repair planner what redundancy each volume (group of chunks) needs. Not thread-safe.
+///
+/// A volume's *members* are the nodes that store it. Its *census* is the last comparison of the
+/// chunks that they hold with those that the catalog references. A member without a census result
+/// is assumed to have every chunk.
 final class RedundancyCount {
   /// The maximum number of lost versions that are listed by name.
   private static final int MAX_LISTED_LOSSES = 10;
@@ -84,18 +88,24 @@ final class RedundancyCount {
     this.hosts = hosts;
     this.masterDomains = masterDomains;
     this.lookUp = lookUp;
+    // The count is uncertain if a node that isn't lost has yet to report which volumes it holds.
     this.unknown = !hosts.where(host -> !host.lostOrGone() && host.inventory().isEmpty()).isEmpty();
   }
 
   /// The information accumulated about one volume during the count.
   private final class VolumeTally {
     private final List<StorageHost> members = new ArrayList<>();
+
+    /// The census results of the members that lack some of the volume's chunks.
     private final Map<NodeId, CensusResult.Copy> incomplete = new HashMap<>();
 
     /// Caches, for each policy seen, the grade of a chunk that all members have.
     private final Map<StoragePolicy, Grade> grades = new HashMap<>();
 
+    /// The sum of the hashes of the counted chunks. It changes when versions are added or removed.
     private long fingerprint;
+
+    /// Whether a chunk in this volume was graded `LOST`, not counting backups of the catalog.
     private boolean lost;
 
     /// The storage policies of the user buckets that have chunks in this volume. The next field
@@ -259,6 +269,9 @@ final class RedundancyCount {
   /// @param before the volume's state before the first version was read
   /// @param inUse the policies of all buckets
   RedundancyDemand demand(VolumeStatus before, Set<StoragePolicy> inUse) {
+    // A volume is settled once no writer can commit another chunk to it. If it was settled before
+    // the count began, the count has missed none of its versions. This holds the volume's epoch
+    // (the change counter of its catalog entry) in that case, and is otherwise empty.
     OptionalLong settled =
         before.census().stream()
             .filter(CensusResult::settled)

@@ -102,6 +102,7 @@ final class Repair {
       move.sources()
           .forEach(host -> fence(storage, new VolumePart(host.id(), volume), row.epoch()));
       ChunkSurvey after = copy(row, involved);
+      // Step 5. A volume that was marked as lost becomes an ordinary closed volume again.
       Volume.State state = row.state() == Volume.State.LOST ? Volume.State.CLOSED : row.state();
       Volume next =
           volumeTable.change(
@@ -144,6 +145,8 @@ final class Repair {
   /// Copies the missing chunks to the members, and returns the survey that verifies the result.
   private ChunkSurvey copy(Volume row, List<StorageHost> involved) {
     ChunkSurvey before = ChunkSurvey.take(row, involved, catalog, storage);
+    // Every member should get all chunks that any current member has, committed or not, and the
+    // referenced chunks (those that a file version or job uses) that only other nodes still have.
     ChunkSet wanted = before.requiredOnMembers(row);
     // Fill the planned receivers, and any other member that can be written to.
     List<StorageHost> toFill =
@@ -174,6 +177,7 @@ final class Repair {
       }
     }
     ChunkSurvey after = ChunkSurvey.take(row, involved, catalog, storage);
+    // Stop if more referenced chunks have no intact copy than when the move was planned.
     require(
         after.referenced().minus(after.heldAnywhere()).size() <= move.status().unreadableCount(),
         "more chunks are damaged than was known");
@@ -218,7 +222,8 @@ final class Repair {
   /// Has a member pull chunks from a source in throttled batches, and returns the chunks that the
   /// source couldn't supply.
   private ChunkSet pull(NodeId member, Volume row, ChunkSet chunks, NodeId source) {
-    // Chunks are taken in the order of their random ids, so each batch is near the average size.
+    // Estimate the volume's average chunk size, in order to size the batches. Chunks are taken in
+    // the order of their random ids, so the average within each batch is about the same.
     StorageHosts hosts = storage.hosts();
     long chunkBytes =
         1 + hosts.bytes(volume) / Math.max(1, hosts.highest(volume, Inventory.Holding::chunks));

@@ -285,6 +285,7 @@ final class RepairPlanner {
     return hosts.spreadOverDomains(policy, Stream.concat(staying.stream(), others).toList());
   }
 
+  /// Sorts members by how reachable they are, and then by how few chunks they lack.
   private static List<StorageHost> bestFirst(VolumeStatus status, List<StorageHost> members) {
     return members.stream()
         .sorted(
@@ -292,6 +293,9 @@ final class RepairPlanner {
         .toList();
   }
 
+  /// Whether a current member can remain one. It must not be draining or gone, and its copy must
+  /// not be read-only. It must also either have every chunk that can be copied, or have space for
+  /// the rest.
   private boolean canStay(VolumeStatus status, StorageHost member) {
     return member.serving()
         && member.presence() != StorageHost.Presence.GONE
@@ -315,7 +319,8 @@ final class RepairPlanner {
             || host.holding(status.id()).filter(held -> held.damaged() > 0).isPresent());
   }
 
-  /// Plans a move of one sealed volume from the fullest node to a much emptier node.
+  /// Plans a move of one sealed volume (one that is closed to writes) from the fullest node to a
+  /// much emptier node. `usedFraction(n)` is how full a node would be with `n` more bytes.
   private Optional<VolumeMove> planRebalance(List<VolumeStatus> volumes) {
     List<StorageHost> byFill =
         hosts.where(host -> host.ready() && host.serving()).stream()

@@ -47,6 +47,9 @@ final class StorageControl {
   private final Function<NodeId, VolumeService> services;
   private final Clock clock;
   private final Set<NodeId> pollsInFlight = ConcurrentHashMap.newKeySet();
+
+  /// When each node's next inventory request is due. A node that hasn't responded yet, or whose
+  /// last request failed, has no entry and is due at once.
   private final Map<NodeId, Long> dueNanos = new ConcurrentHashMap<>();
 
   private final AtomicLong requestCounter = new AtomicLong();
@@ -57,6 +60,7 @@ final class StorageControl {
   @GuardedBy("this")
   private final StorageHostTable table;
 
+  /// The network partitions and node states at the last call of [#hosts], kept to detect changes.
   @GuardedBy("this")
   private List<Object> lastSummary = List.of();
 
@@ -136,6 +140,7 @@ final class StorageControl {
                   .toNanos());
       recordInventory(node, requestNumber, Optional.of(inventory));
     } catch (MillraceException e) {
+      // Log only the first failure after a success.
       if (dueNanos.remove(node) != null) {
         LOG.info("event=inventory-missing node={} reason=\"{}\"", node, e.getMessage());
       }
@@ -143,7 +148,11 @@ final class StorageControl {
     }
   }
 
-  /// Records an inventory, unless the response to a later request has already arrived.
+  /// Records an inventory, unless the response to a later request has already arrived. The volumes
+  /// that differ from the node's previous inventory are marked as changed. If the node has just
+  /// started or stopped responding, all volumes are marked.
+  ///
+  /// @param inventory empty if the request failed
   private synchronized void recordInventory(
       NodeId node, long requestNumber, Optional<Inventory> inventory) {
     if (latestAnsweredRequest.merge(node, requestNumber, Math::max) == requestNumber) {
@@ -157,7 +166,8 @@ final class StorageControl {
     }
   }
 
-  /// Marks each volume in `one` as changed if `other` lacks it or describes it differently.
+  /// Marks each volume in `one` as changed if `other` lacks it or describes it differently. An
+  /// inventory lists the node's local volume ids, which `Shard.owner` maps to those in the catalog.
   private void markDifferingVolumes(Inventory one, Inventory other) {
     one.volumes()
         .forEach((stored, holding) -> {

@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 
 /// Decides each storage node's *presence* (how far it can be relied on) from its liveness and its
 /// responses to the leader's requests. A new leader starts with an empty table, so all times count
-/// from the start of its term. Not thread-safe.
+/// from the start of its term. A node's *inventory* is its report of its disks and volumes. Not
+/// thread-safe.
 final class StorageHostTable {
   /// How long writers wait for a node before they continue without it.
   static final Duration WRITER_WAIT = Duration.ofSeconds(3);
@@ -54,6 +55,8 @@ final class StorageHostTable {
   private final UnaryOperator<Duration> scaleForLoad;
   private final Map<NodeId, Row> rows = new HashMap<>();
 
+  /// @param repairAfter how long a lost node is given to return before its copies are rebuilt on
+  ///   other nodes (the setting `cluster.repair-after`)
   /// @param scaleForLoad lengthens a wait if the machine is overloaded
   StorageHostTable(Duration repairAfter, UnaryOperator<Duration> scaleForLoad) {
     this.scaleForLoad = scaleForLoad;

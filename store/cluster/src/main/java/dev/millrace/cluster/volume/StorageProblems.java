@@ -272,6 +272,9 @@ final class StorageProblems {
     return "millrace masters add " + String.join(" ", added);
   }
 
+  /// Returns the first of these problems that a node has: it isn't reporting its volumes, one of
+  /// its disks has failed, or it is full. A node that has only been unresponsive briefly
+  /// (`DOUBTFUL`) isn't reported as silent yet.
   private static Optional<Problem> ofNode(StorageHost host) {
     String node = "node " + host.id().brief();
     if (host.inventory().isEmpty()) {

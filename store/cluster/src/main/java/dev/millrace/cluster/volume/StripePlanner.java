@@ -28,7 +28,8 @@ import java.util.stream.Stream;
 /// A volume is a group of chunks. Each of its *member* nodes stores the shards for one position in
 /// the stripe. A *part* is what one node stores of a volume, whether shards or a full copy, and
 /// `stored` is the id under which the node keeps it. To *fill* a part is to give it the chunks that
-/// it lacks. A *census* is a count of the chunks that each node has.
+/// it lacks. A *census* is a count of the chunks that each node has. A volume's *epoch* increases
+/// whenever its entry in the catalog changes, and `next` is that entry as it will be after a move.
 ///
 /// The planner chooses the first of these that is both needed and possible:
 /// 1. Repair. A position in the stripe gets a new member if it has none or its member must leave,
@@ -64,6 +65,8 @@ final class StripePlanner {
         .or(() -> planStrayDeletion(status));
   }
 
+  /// Whether the census is complete enough to plan with. It must be from the volume's current
+  /// epoch, and every member must be either ready and counted, or lost.
   private boolean hasCurrentChunkCounts(VolumeStatus status) {
     return status.census().filter(count -> count.epoch() == status.volume().epoch()).isPresent()
         && hosts.members(status.volume()).stream()
@@ -347,6 +350,7 @@ final class StripePlanner {
     }
     VolumePart part = new VolumePart(to.id(), volume.storedAs(from.id()));
     long bytes = partBytes(volume);
+    // Move only a complete volume, and only if the receiver is still the emptier node afterwards.
     boolean useful =
         hosts.members(volume).stream().allMatch(status::completeAt)
             && isOnHealthyNode(part)

@@ -77,6 +77,8 @@ final class StripeRepair {
     require(
         unreadable <= (converts ? 0 : knownUnreadable), "more chunks are damaged than was known");
     failed.forEach((part, chunks) -> {
+      // A filled part must have every chunk that was wanted at the start or is referenced by now,
+      // except those that can be neither copied nor reconstructed.
       ChunkSet due = wanted.plus(after.referenced()).intersection(after.obtainable(part));
       // Count the chunks that `fill` failed on as missing, even if the node now lists them. A disk
       // with intermittent faults may list a chunk that it has just failed to read.
@@ -208,6 +210,7 @@ final class StripeRepair {
     // Close the part to writes again. A disk that was too full to record this the first time may
     // have accepted writes since its chunks were listed.
     storage.serviceOf(part.node()).seal(part.stored(), next.epoch());
+    // `census` lists the part's chunks afresh. Its second argument is only a hint to save traffic.
     ChunkSet onlyInThisPart =
         storage.serviceOf(part.node()).census(part.stored(), after.chunksIn(part)).minus(replaced);
     for (ChunkSet page : onlyInThisPart.parts(Limits.PAGE_ENTRIES)) {

@@ -22,6 +22,7 @@ import java.util.Map;
 record StripeSurvey(ChunkSet referenced, Map<VolumePart, ChunkSet> held) {
   /// Queries the catalog first and then the parts, so that a chunk committed in between can't
   /// appear to be missing. A second catalog query excludes chunks that were freed in between.
+  /// `ChunkSurvey.named` is the catalog query, and `census` asks a node which chunks it holds.
   static StripeSurvey take(
       VolumeId volume, List<VolumePart> parts, Catalog catalog, StorageControl storage) {
     ChunkSet referenced = ChunkSurvey.named(volume, catalog);

@@ -80,8 +80,14 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
   private final Repairs repairs;
   private final Decommissioning decommissioning;
   private final LostChunks losses;
+
+  /// The source of [#displacedPolicies].
   private final VolumeView<Set<StoragePolicy>> displaced;
+
+  /// The volumes that are due to be converted between replication and erasure coding, each with its
+  /// new policy.
   private final VolumeView<StoragePolicy> conversions;
+
   private final List<Registration> running = new CopyOnWriteArrayList<>();
 
   /// Creates a controller without starting any threads. The caller runs its [#loops].
@@ -313,10 +319,11 @@ public final class VolumeController implements VolumeLeases, RedundancyControl, 
     return ledger.await();
   }
 
-  /// Returns the volumes that can't be converted between replication and erasure coding, because
-  /// some of the file versions in them need the current form. Each volume is mapped to the policies
-  /// that it therefore doesn't meet. The chunks of buckets with those policies must be rewritten
-  /// into other volumes.
+  /// Returns the volumes whose file versions need conflicting storage policies, each with the
+  /// policies that it can't meet. For example, if one version in a replicated volume requires
+  /// replication and another requires erasure coding, the volume can't be converted. It stays
+  /// replicated, and is mapped to the erasure code. The chunks of buckets with that policy must be
+  /// rewritten into other volumes.
   public Map<VolumeId, Set<StoragePolicy>> displacedPolicies() {
     return displaced.get();
   }

@@ -27,6 +27,8 @@ final class VolumeLifecycle {
   /// writers cause those changes.
   static Volume.State targetState(VolumeStatus status, StorageHosts hosts) {
     List<StorageHost> members = hosts.members(status.volume());
+    // Count the members that may still have data. A read needs one of them for a replicated volume,
+    // and one per data shard for an erasure-coded volume (`needed()`).
     if (members.stream().filter(host -> !host.lostOrGone() && !status.emptyAt(host)).count()
         < status.volume().policy().needed()) {
       return Volume.State.LOST;
@@ -44,11 +46,13 @@ final class VolumeLifecycle {
   }
 
   /// Whether a volume may be open on these members. It must already have the policy that its file
-  /// versions require, and each member must be writable and not known to lack any chunk.
+  /// versions require, and each member must be writable and not known to lack any chunk. A member
+  /// that has been unresponsive only briefly still counts as writable (`mayTakeWrites`).
   private static boolean mayAcceptWrites(
       VolumeStatus status, List<StorageHost> members, StorageHosts hosts) {
-    // A replicated volume that is waiting to be erasure-coded must take no new chunks, because they
-    // could prevent the conversion.
+    // The third condition rejects a replicated volume (not `striped()`) if any of its file versions
+    // asks for erasure coding (`hasStripes()`). Such a volume is waiting to be converted, and new
+    // chunks could prevent the conversion.
     return status.demandedPolicy(hosts).equals(status.volume().policy())
         && status.conversionTarget(hosts).isEmpty()
         && (status.volume().striped() || !status.demand().hasStripes())
@@ -69,9 +73,9 @@ final class VolumeLifecycle {
     if (volume.state() == Volume.State.SEALED || !mayAcceptWrites(status, members, hosts)) {
       return List.of();
     }
-    // With all its members, each must be known to have every chunk, or at least report that it
-    // holds the volume. With fewer, the last condition rules out dropping a member that is ready
-    // but takes no writes, such as a full one.
+    // If all members take writes, each must be known to have every chunk, or at least report that
+    // it holds the volume. Otherwise some members would be dropped. The last condition ensures that
+    // only unavailable members are dropped, and not one that is available (`ready`) but full.
     boolean canReopen =
         members.size() == volume.members().size()
             ? members.stream()

@@ -13,23 +13,30 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /// The requirements that a volume must meet to be leased to a writer, given the current state of
-/// the storage nodes. `VolumeAllocator` uses them to choose an open volume, or the nodes for a new
-/// one.
+/// the storage nodes. A *volume* is a group of chunks that are stored on the same nodes, its
+/// *members*. `VolumeAllocator` uses the requirements to choose an open volume, or the nodes for a
+/// new one.
 ///
 /// @param copies the number of copies: as many as are possible, up to the policy's target
 /// @param nodes the nodes that may hold the volume
+/// @param hosts a snapshot of all storage nodes
 record VolumeRequirement(
     StoragePolicy policy, int copies, List<StorageHost> nodes, StorageHosts hosts) {
   /// Works out the requirements. Nodes that are in `avoid`, or that have recently stopped
   /// responding, are used only if a copy would be missing without them.
   ///
+  /// @param avoid the nodes on which the caller's writes have just failed
   /// @throws MillraceException DISK_FULL or UNAVAILABLE if not even the policy's minimum is
   ///   possible
   static VolumeRequirement of(StoragePolicy policy, Set<NodeId> avoid, StorageHosts hosts) {
+    // There are three sets of candidates, each a subset of the previous one. `possible` includes
+    // nodes that are briefly unresponsive, `ready` has those that accept writes right now, and
+    // `preferred` also leaves out `avoid`.
     List<StorageHost> possible = hosts.where(StorageHost::mayTakeWrites);
     int copies = hosts.copies(policy, possible);
     int minimum = policy.minimum(hosts.domains());
     if (copies < minimum) {
+      // Disk space is to blame if there would be enough nodes when the full ones are counted too.
       boolean limitedBySpace =
           hosts.copies(policy, hosts.where(host -> host.ready() && host.serving())) >= minimum;
       throw new MillraceException(
@@ -72,7 +79,8 @@ record VolumeRequirement(
 
   /// Returns the nodes that have more disks with free space than they have open volumes, so that
   /// another volume would put an idle disk to use. Returns none while the policy's target number of
-  /// copies can't be reached, because each extra volume would need a repair later.
+  /// copies can't be reached, because each extra volume would need a repair later. Also returns
+  /// none while any of `nodes` is unresponsive.
   List<StorageHost> nodesWithIdleDisks(List<Volume> open) {
     return copies < hosts.targetCopies(policy) || !nodes.stream().allMatch(StorageHost::ready)
         ? List.of()

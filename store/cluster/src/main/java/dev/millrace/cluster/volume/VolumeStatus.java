@@ -20,6 +20,8 @@ import java.util.stream.IntStream;
 
 /// Everything that the leader knows about one volume, a group of chunks stored on the same nodes.
 /// Those nodes are the volume's *members*. A chunk is *referenced* if the catalog still uses it.
+/// Reading a chunk takes `policy.needed()` members: one under replication, or as many as there are
+/// data shards under erasure coding.
 ///
 /// A volume has one storage policy, but the file versions in it may require different ones. Meeting
 /// a policy needs a *conversion* if chunks must be split into erasure-coded shards or reassembled
@@ -80,8 +82,8 @@ record VolumeStatus(Volume volume, Optional<CensusResult> census, RedundancyDema
     return census.map(CensusResult::unreadableCount).orElse(0);
   }
 
-  /// Whether some chunk may have too few copies or shards to be read. A copy that hasn't been
-  /// counted is assumed to be good.
+  /// Whether some chunk may have too few copies or shards to be read. A copy that has no census
+  /// result is assumed to be good.
   boolean isAtRisk(StorageHosts hosts) {
     return holders(hosts, CensusResult.Copy::complete).size() < volume.policy().needed();
   }
@@ -91,7 +93,7 @@ record VolumeStatus(Volume volume, Optional<CensusResult> census, RedundancyDema
     return !isReadable(chunk, holders(hosts, copy -> copy.has(chunk.chunk().local())));
   }
 
-  /// Returns the members that aren't lost, and whose copy passes the test or hasn't been counted.
+  /// Returns the members that aren't lost, and whose copy passes the test or has no census result.
   private List<StorageHost> holders(StorageHosts hosts, Predicate<CensusResult.Copy> isGoodCopy) {
     return hosts.members(volume).stream()
         .filter(host -> !host.lostOrGone() && censusOfCopy(host).map(isGoodCopy::test).orElse(true))
@@ -136,7 +138,8 @@ record VolumeStatus(Volume volume, Optional<CensusResult> census, RedundancyDema
 
   /// Returns the policies that this volume can't meet, because they would need a conversion while
   /// other versions need the volume's current form. The versions with these policies must be moved
-  /// to other volumes.
+  /// to other volumes. For example, if one version in a replicated volume requires replication and
+  /// another requires erasure coding, the volume stays replicated and the erasure code is returned.
   Set<StoragePolicy> displacedPolicies(StorageHosts hosts) {
     return conversionTarget(hosts).isPresent()
         ? Set.of()

@@ -29,8 +29,9 @@ final class VolumeWorklist {
     this.storage = storage;
   }
 
-  /// Returns the volumes for the next step, in id order. Fetch the [StorageHosts] after this call,
-  /// not before.
+  /// Returns the volumes for the next step, in id order. Fetch the [StorageHosts] (the snapshot of
+  /// the storage nodes' states) after this call. An earlier snapshot could lack the very change for
+  /// which a volume is returned, and each change is returned only once.
   ///
   /// @param extraVolumes volumes to include whether or not they have changed
   List<VolumeStatus> next(List<VolumeId> extraVolumes) {

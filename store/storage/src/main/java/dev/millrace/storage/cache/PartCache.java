@@ -98,6 +98,8 @@ public final class PartCache {
   }
 
   /// Deletes the parts that are no longer wanted, and fetches missing parts while there is space.
+  /// This runs repeatedly as a background task, and reports its outcome through `DutyRun`. The
+  /// first run also deletes the files that were cached before the node restarted.
   public void step(StorageNodes nodes) {
     try {
       if (!leftoversDeleted) {

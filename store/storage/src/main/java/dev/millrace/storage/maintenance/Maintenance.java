@@ -13,7 +13,12 @@ import dev.millrace.volumes.Disks;
 public final class Maintenance {
   private Maintenance() {}
 
-  /// Starts all maintenance tasks of a standalone node.
+  /// Starts all maintenance tasks of a standalone node, which include compaction.
+  ///
+  /// @param collector frees the chunks that no file version uses any more
+  /// @param sweep deletes the chunks whose writer died before committing them
+  /// @param scrubber reads and verifies the stored chunks
+  /// @param duties runs background tasks, each on the schedule that its `Duty` defines
   public static Registration start(
       GarbageCollector collector,
       OrphanSweep sweep,
@@ -27,6 +32,7 @@ public final class Maintenance {
         duties.startEach(Duty.MACHINE_SCRUB, scrubber::rounds));
   }
 
+  /// Starts the task that rewrites volume files to reclaim the space of freed chunks.
   public static Registration startCompaction(Disks store, Duties duties) {
     return duties.start(
         Duty.COMPACTION,

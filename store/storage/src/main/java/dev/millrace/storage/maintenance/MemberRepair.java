@@ -47,6 +47,9 @@ public final class MemberRepair implements ChunkRepair {
     if (chunk == null) {
       return Optional.empty();
     }
+    // A node keeps erasure-coded shards in a local volume whose id also encodes the shard's
+    // position. `Shard.owner` converts a local id to the catalog's id for the volume. `Shard.in`
+    // extracts the position, and is empty if the volume holds whole chunks.
     Optional<Volume> volume = volumeLookup.apply(Shard.owner(chunk.volume()));
     if (Shard.in(chunk.volume()).isPresent()) {
       return volume.flatMap(volumeRecord -> decode(chunk, volumeRecord));

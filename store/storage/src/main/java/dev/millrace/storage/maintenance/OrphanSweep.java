@@ -69,8 +69,8 @@ public final class OrphanSweep {
 
   /// Creates a sweep with the standard waiting times.
   ///
-  /// @param oldestWriterAge supplies the running time of the oldest active writer in any process
-  ///   that writes to this node
+  /// @param oldestWriterAge supplies the running time of the oldest active writer, or empty if
+  ///   there is none. It must cover every writer that can store chunks on this node
   public OrphanSweep(
       ChunkStore store,
       Catalog catalog,
