@@ -1,7 +1,8 @@
 package dev.millrace.model;
 
 /// Describes a version, or one piece of a version, that is about to be written. Each chunk's header
-/// stores this description, so that `catalog rebuild` can recover the version from its chunks.
+/// stores its bucket, key, version, data key and piece, so that `catalog rebuild` can recover the
+/// version from its chunks.
 ///
 /// @param dataKey the key that encrypts the content. All pieces of a version use the same key
 /// @param piece the index of this piece in the version, starting at 0. An ordinary file has one
