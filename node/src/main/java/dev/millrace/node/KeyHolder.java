@@ -42,7 +42,7 @@ final class KeyHolder {
   private final StorageRole storage;
   private final Path tokenFile;
   private final MasterKeys keys;
-  private final ClusterKeys shared;
+  private final ClusterKeys keySync;
   private final RemoteCatalog catalog;
   private final VolumeLeases leases;
   private final EncryptedContentStore content;
@@ -61,7 +61,8 @@ final class KeyHolder {
     this.tokenFile = RunningNode.tokenFile(context.home().folder());
     this.token = BearerToken.of(keys.apiToken());
     publishToken();
-    this.shared = new ClusterKeys(keys, view, network.peers(), this::publishToken, context.clock());
+    this.keySync =
+        new ClusterKeys(keys, view, network.peers(), this::publishToken, context.clock());
     this.catalog = closer.add(new RemoteCatalog(view, network.peers(), context.ids()));
     this.leases = new RemoteLeases(view, network.peers(), Clock.system());
     this.content =
@@ -73,7 +74,7 @@ final class KeyHolder {
             context.ids(),
             context.clock(),
             storage.contentPool());
-    closer.add(shared.followLeader(network.procedures(), context.duties()));
+    closer.add(keySync.followLeader(network.procedures(), context.duties()));
   }
 
   private static MasterKeys keys(NodeContext context, Peers peers) {
@@ -105,7 +106,7 @@ final class KeyHolder {
   }
 
   ClusterKeys clusterKeys() {
-    return shared;
+    return keySync;
   }
 
   /// Returns the secret behind chunk tokens, which authorize access to chunks on storage nodes.
@@ -117,7 +118,7 @@ final class KeyHolder {
   }
 
   KeyRotationTask rotation(LeadershipTerm term, KeyRegister register) {
-    return new KeyRotationTask(term.catalog(), keys, () -> shared.rotate(register));
+    return new KeyRotationTask(term.catalog(), keys, () -> keySync.rotate(register));
   }
 
   /// Creates the server that gives workers the encryption keys for their jobs, for one term of this

@@ -26,14 +26,14 @@ public final class ParameterRows {
   /// The maximum number of rows in a job. Each row becomes a task, and may produce a file.
   public static final int MOST_ROWS = 20_000;
 
-  private static final int LABEL_BYTES = 4096;
+  private static final int MAX_LABEL_BYTES = 4096;
 
   /// The longest label that is used unchanged as a file name. File systems allow 255 bytes.
-  private static final int NAME_BYTES = 200;
+  private static final int MAX_FILE_NAME_BYTES = 200;
 
   /// A longer label is shortened to this many characters (of up to four bytes each), followed by
   /// [#DIGEST_DIGITS] digits of its digest.
-  private static final int NAME_CHARACTERS = 44;
+  private static final int SHORTENED_CHARACTERS = 44;
 
   private static final int DIGEST_DIGITS = 20;
   private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_]{0,254}");
@@ -71,10 +71,10 @@ public final class ParameterRows {
       if (row.isEmpty() || row.values().stream().anyMatch(cell -> cell.indexOf('\0') >= 0)) {
         throw invalid(what + " is empty, or has a NUL character: correct it");
       }
-      if (label.getBytes(UTF_8).length > LABEL_BYTES) {
+      if (label.getBytes(UTF_8).length > MAX_LABEL_BYTES) {
         throw invalid(
             "%s has more than %s bytes: put long values into a file, and send that with --ship"
-                .formatted(what, LABEL_BYTES));
+                .formatted(what, MAX_LABEL_BYTES));
       }
       labels.add(label);
     }
@@ -126,9 +126,9 @@ public final class ParameterRows {
   /// Returns the name of the output file for the row with this label.
   public static String fileName(String label) {
     byte[] bytes = label.getBytes(UTF_8);
-    return bytes.length <= NAME_BYTES
+    return bytes.length <= MAX_FILE_NAME_BYTES
         ? label
-        : label.substring(0, label.offsetByCodePoints(0, NAME_CHARACTERS))
+        : label.substring(0, label.offsetByCodePoints(0, SHORTENED_CHARACTERS))
             + "~"
             + Sha256.of(bytes).toString().substring(0, DIGEST_DIGITS);
   }

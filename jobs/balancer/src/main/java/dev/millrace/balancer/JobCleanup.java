@@ -125,7 +125,7 @@ public final class JobCleanup {
         catalog.query(new CatalogQuery.JobsInUse(old.stream().map(Job::id).toList()));
     int forgotten = 0;
     for (Job job : old) {
-      boolean kept = inUse.contains(job.id()) || resultStillExists(job);
+      boolean kept = inUse.contains(job.id()) || untrackedResultExists(job);
       forgotten += !kept && tryRemove(new CatalogCommand.ForgetJob(job.id())) ? 1 : 0;
     }
     return forgotten;
@@ -135,7 +135,7 @@ public final class JobCleanup {
   /// accepted before the catalog began to record which versions each job creates. Such jobs have no
   /// `provenance`. For any other job, this method returns false, because the `JobsInUse` query
   /// covers it.
-  private boolean resultStillExists(Job job) {
+  private boolean untrackedResultExists(Job job) {
     if (job.provenance().isPresent() || job.output().isEmpty()) {
       return false;
     }

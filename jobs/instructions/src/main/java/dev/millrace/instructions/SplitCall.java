@@ -38,10 +38,10 @@ record SplitCall(Mode mode, long count, SplitNames.Form names) implements Call {
   @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
     Segment segment = input.segments().getFirst();
-    SplitNames next = new SplitNames(names);
+    SplitNames fileNames = new SplitNames(names);
     Window window = new Window(input, segment, context.buffer());
     for (long at = 0; at < window.size; ) {
-      context.beginFile(next.next());
+      context.beginFile(fileNames.next());
       at =
           switch (mode) {
             case LINES -> window.writeLines(at, count, output);

@@ -77,8 +77,8 @@ public final class UniqInstruction implements Instruction {
   private record Key(
       int skippedFields, int skippedBytes, int maxComparedBytes, boolean ignoreCase) {
     boolean equal(byte[] previousLine, byte[] bytes, int start, int end) {
-      int left = start(previousLine, 0, previousLine.length);
-      int right = start(bytes, start, end);
+      int left = keyStart(previousLine, 0, previousLine.length);
+      int right = keyStart(bytes, start, end);
       int length = Math.min(maxComparedBytes, previousLine.length - left);
       if (length != Math.min(maxComparedBytes, end - right)) {
         return false;
@@ -96,7 +96,7 @@ public final class UniqInstruction implements Instruction {
 
     /// Returns the index at which the compared part of a line begins, after the skipped fields and
     /// bytes. A field is a run of blanks followed by a run of other bytes.
-    private int start(byte[] bytes, int start, int end) {
+    private int keyStart(byte[] bytes, int start, int end) {
       int at = start;
       for (int field = 0; field < skippedFields && at < end; field++) {
         while (at < end && isBlank(bytes[at])) {

@@ -10,7 +10,7 @@ import java.util.List;
 /// expression uses a small subset of RE2's syntax, plus the word boundaries `\<` and `\>`, which
 /// RE2 does not have.
 final class WordBoundaryParser {
-  private static final int BYTES = 256;
+  private static final int BYTE_VALUES = 256;
   private static final int HEX = 16;
 
   /// The maximum nesting depth of groups, which also bounds the parser's recursion.
@@ -69,7 +69,7 @@ final class WordBoundaryParser {
         return new RegexNode.Place(place);
       }
     }
-    BitSet one = new BitSet(BYTES);
+    BitSet one = new BitSet(BYTE_VALUES);
     one.set(character());
     return new RegexNode.Bytes(one);
   }
@@ -109,14 +109,14 @@ final class WordBoundaryParser {
 
   private RegexNode set() {
     boolean complement = consume("^");
-    BitSet set = new BitSet(BYTES);
+    BitSet set = new BitSet(BYTE_VALUES);
     while (!consume("]")) {
       int low = character();
       int high = consume("-") ? character() : low;
-      set.set(low, Math.min(high, BYTES - 1) + 1);
+      set.set(low, Math.min(high, BYTE_VALUES - 1) + 1);
     }
     if (complement) {
-      set.flip(0, BYTES);
+      set.flip(0, BYTE_VALUES);
     }
     return new RegexNode.Bytes(set);
   }

@@ -134,18 +134,18 @@ final class CgroupFiles {
   /// @param bases one parent cgroup in each hierarchy that was used. Each has a child for every
   ///   program execution
   static void removeLeftovers(List<Path> bases) {
-    List<Path> attempts = bases.stream().flatMap(base -> childGroups(base).stream()).toList();
-    for (Path attempt : attempts) {
-      killAll(attempt);
+    List<Path> children = bases.stream().flatMap(base -> childGroups(base).stream()).toList();
+    for (Path child : children) {
+      killAll(child);
       try {
-        writeIfExists(attempt.resolve(FREEZER_STATE), "THAWED");
+        writeIfExists(child.resolve(FREEZER_STATE), "THAWED");
       } catch (IOException e) {
         // the kernel has removed it in the meantime
       }
     }
-    for (Path attempt : attempts) {
-      awaitCondition(() -> processes(attempt).isEmpty());
-      remove(attempt);
+    for (Path child : children) {
+      awaitCondition(() -> processes(child).isEmpty());
+      remove(child);
     }
     bases.forEach(CgroupFiles::remove);
   }

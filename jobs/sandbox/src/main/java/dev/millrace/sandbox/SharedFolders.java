@@ -15,7 +15,7 @@ public final class SharedFolders {
 
   /// Folders that can't be shared, because the sandbox has its own or because they lead to the
   /// machine's processes and services.
-  private static final List<Path> NEVER_WITHIN =
+  private static final List<Path> FORBIDDEN_FOLDERS =
       Stream.of("/proc", "/sys", "/dev", "/run", "/program", "/input", "/with", "/out", "/tmp/out")
           .map(Path::of)
           .toList();
@@ -63,7 +63,7 @@ public final class SharedFolders {
       // Refuse `/` and `/etc`, which contain `/etc/passwd`, and any folder that contains or is
       // inside one of `NEVER_WITHIN`, before or after following links.
       if (ACCOUNTS.startsWith(real)
-          || NEVER_WITHIN.stream()
+          || FORBIDDEN_FOLDERS.stream()
               .anyMatch(protectedPath ->
                   overlap(protectedPath, real) || overlap(protectedPath, folder))) {
         return Optional.of("belongs to the system");

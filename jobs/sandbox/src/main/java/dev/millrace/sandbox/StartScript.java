@@ -105,7 +105,7 @@ final class StartScript {
 
   /// The command that joins cgroups, waits, and then follows the file `orders`.
   static List<String> waitingCommand(Path shell, List<Path> cgroupJoinFiles, Path orders) {
-    List<String> words = begin(shell, JOIN + WAIT, "sandbox", cgroupJoinFiles);
+    List<String> words = joinCommand(shell, JOIN + WAIT, "sandbox", cgroupJoinFiles);
     words.add(orders.toString());
     return words;
   }
@@ -211,12 +211,12 @@ final class StartScript {
 
   /// The command that joins `cgroup` and then executes `command`, without a sandbox.
   static List<String> unsandboxedCommand(Path shell, Cgroup cgroup, List<String> command) {
-    List<String> words = begin(shell, JOIN + EXEC_COMMAND, "program", cgroup.procsFiles());
+    List<String> words = joinCommand(shell, JOIN + EXEC_COMMAND, "program", cgroup.procsFiles());
     words.addAll(command);
     return words;
   }
 
-  private static List<String> begin(
+  private static List<String> joinCommand(
       Path shell, String script, String name, List<Path> cgroupJoinFiles) {
     List<String> words = new ArrayList<>(List.of(shell.toString(), "-c", script, name));
     words.add(Integer.toString(cgroupJoinFiles.size()));

@@ -146,7 +146,7 @@ final class SupervisedProcess implements RunningProgram {
   private void checkLimits() {
     Cause exceeded = parts.cgroup().poll();
     if (exceeded != Cause.NONE) {
-      end(exceeded);
+      killNow(exceeded);
     } else {
       endIfOutOfTime();
     }
@@ -259,7 +259,7 @@ final class SupervisedProcess implements RunningProgram {
 
   @Override
   public void kill() {
-    end(Cause.KILLED);
+    killNow(Cause.KILLED);
   }
 
   @Override
@@ -293,7 +293,7 @@ final class SupervisedProcess implements RunningProgram {
   }
 
   /// Kills the program at once, without a grace period.
-  private synchronized void end(Cause why) {
+  private synchronized void killNow(Cause why) {
     if (hasEnded) {
       return;
     }

@@ -142,7 +142,7 @@ final class WarmShells implements AutoCloseable {
     ready.add(shell);
   }
 
-  private synchronized void awaitFilled() throws InterruptedException {
+  private synchronized void awaitRefillEnd() throws InterruptedException {
     while (filling) {
       wait();
     }
@@ -153,7 +153,7 @@ final class WarmShells implements AutoCloseable {
   public synchronized void close() {
     closed = true;
     // Wait for the background thread, so that no shell is started after closing.
-    Waits.uninterrupted(this::awaitFilled);
+    Waits.uninterrupted(this::awaitRefillEnd);
     ready.forEach(shell -> shell.cleanup().run());
     ready.clear();
   }

@@ -52,7 +52,7 @@ record Token(Kind kind, String value, int start, int end) {
       } else if (sql.startsWith("/*", at)) {
         at = commentEnd(sql, at);
       } else {
-        tokens.add(at(sql, at));
+        tokens.add(readToken(sql, at));
         at = tokens.getLast().end();
       }
     }
@@ -73,7 +73,7 @@ record Token(Kind kind, String value, int start, int end) {
 
   /// Reads the token that begins at `start`. Besides `'text'`, a string can be written `e'text'`,
   /// which allows backslash escapes, or between dollar quotes, as in `$tag$text$tag$`.
-  private static Token at(String sql, int start) {
+  private static Token readToken(String sql, int start) {
     char first = sql.charAt(start);
     boolean escapes = sql.regionMatches(true, start, "e'", 0, 2);
     if (escapes || first == '\'' || first == '"') {

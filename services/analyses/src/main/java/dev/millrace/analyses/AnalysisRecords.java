@@ -57,7 +57,7 @@ import java.util.stream.Stream;
 /// failed, isn't stored, but derived from its job and its report. Its `Review` tracks whether a
 /// person needs to look at the findings, and `Review.standing()` is the review's status.
 public final class AnalysisRecords {
-  private static final int PAGE = 200;
+  private static final int PAGE_SIZE = 200;
 
   /// The report of a failed analysis is always smaller than this, so larger reports needn't be
   /// read.
@@ -236,7 +236,7 @@ public final class AnalysisRecords {
             .toList();
     byFile
         .index()
-        .findWithoutBuilding(terms, PAGE)
+        .findWithoutBuilding(terms, PAGE_SIZE)
         .filter(row -> !row.value().job().equals(started.job()))
         .forEach(row -> {
           var _ = byFile.tryUpdate(row, row.value().with(Review.CLOSED));
@@ -251,7 +251,7 @@ public final class AnalysisRecords {
     List<Analysis> found = new ArrayList<>();
     Optional<String> after = selection.after();
     while (true) {
-      var page = records.list(KIND, selection.under().orElse(""), after, PAGE);
+      var page = records.list(KIND, selection.under().orElse(""), after, PAGE_SIZE);
       for (Row<StoredAnalysis> row : page.entries()) {
         StoredAnalysis analysis = row.value();
         if (may(caller, Right.READ, analysis)
@@ -259,7 +259,7 @@ public final class AnalysisRecords {
           view(analysis).ifPresent(found::add);
         }
         after = Optional.of(row.key());
-        if (found.size() == PAGE) {
+        if (found.size() == PAGE_SIZE) {
           return new AnalysisPage(found, after);
         }
       }

@@ -115,12 +115,13 @@ public record FindingMessages(
               .filter(it -> it.value().review().orElseThrow().isMessageDue())
               .findAny();
       row.map(Row::value)
-          .ifPresent(now -> {
-            Message before = message(now);
+          .ifPresent(latest -> {
+            Message before = message(latest);
             List<String> sent =
                 Stream.concat(before.sent().stream(), channels.stream()).distinct().toList();
             Review after =
-                now.review()
+                latest
+                    .review()
                     .orElseThrow()
                     .with(
                         sent.containsAll(allChannels)
@@ -131,7 +132,7 @@ public record FindingMessages(
             analyses
                 .index()
                 .records()
-                .change(analyses.index().write(row, now.key(), now.with(after)));
+                .change(analyses.index().write(row, latest.key(), latest.with(after)));
           });
     });
   }

@@ -170,8 +170,8 @@ final class TargetSetup {
     if (disks.disksOf(known.address()).isEmpty()) {
       disks.update(known.address(), TargetMarker.FIRST_DISK, UnaryOperator.identity());
     }
-    List<StoredDisk> others = disks.disksOf(known.address());
-    if (others.size() >= MAX_DISKS || others.stream().anyMatch(it -> it.name().equals(name))) {
+    List<StoredDisk> allDisks = disks.disksOf(known.address());
+    if (allDisks.size() >= MAX_DISKS || allDisks.stream().anyMatch(it -> it.name().equals(name))) {
       throw target.failure(
           ErrorCode.RECORD_EXISTS,
           "it has a disk '%s' or %s disks already: choose another name, and see 'millrace backup status'"
@@ -243,15 +243,15 @@ final class TargetSetup {
             == Integrity.UNREADABLE) {
       throw repository.unreadable(BackupTarget.MARKER);
     }
-    List<StoredDisk> others =
+    List<StoredDisk> allDisks =
         new ArrayList<>(known.isPresent() ? disks.disksOf(address) : List.of());
     String name = existingMarker.map(TargetMarker::diskName).orElse(TargetMarker.FIRST_DISK);
     // Keep the owner id if the target has other disks, so that they still belong to this store.
     String owner =
         known
             .map(BackupRecords.StoredTarget::owner)
-            .filter(
-                it -> !it.isEmpty() && others.stream().anyMatch(disk -> !disk.name().equals(name)))
+            .filter(it ->
+                !it.isEmpty() && allDisks.stream().anyMatch(disk -> !disk.name().equals(name)))
             .orElseGet(() -> Ids.random().toString());
     var marker =
         new TargetMarker(
@@ -263,23 +263,23 @@ final class TargetSetup {
             .map(it -> suppliedSecrets.withKeysOf(TargetSecrets.decrypt(it.sealed(), store.keys())))
             .orElse(suppliedSecrets);
     StoredDisk disk =
-        others.stream()
+        allDisks.stream()
             .filter(it -> it.name().equals(name))
             .findAny()
             .orElseGet(() -> StoredDisk.initial(address, name, store.clock().currentMillis(), 0));
     // Replace this disk's record in `others` with an updated one. The list then has all the disks.
-    others.remove(disk);
+    allDisks.remove(disk);
     List<String> held =
         new UnrecognizedSnapshots(store, suppliedSecrets).find(repository, existingMarker);
     Optional<Long> lastGood =
         TargetDisk.lastCompleteSnapshotMillis(repository.snapshots().list().snapshots(), held);
-    others.add(
+    allDisks.add(
         parts
             .withSharedDiskFlag(disk)
             .withCleanMillis(0)
             .with(disk.snapshots().withSnapshotsOfOtherStore(held), lastGood));
     repository.claim(marker);
-    register(secrets, marker, others);
+    register(secrets, marker, allDisks);
     return held;
   }
 

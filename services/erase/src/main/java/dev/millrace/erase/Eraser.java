@@ -201,12 +201,12 @@ final class Eraser {
   /// store's data format is at least that of release 0.5.
   private void storeTracedVersions(Round round) {
     List<TracedVersion> found = round.trace().results().existing();
-    boolean storesUntraced =
+    boolean keepAmbiguous =
         found.stream().noneMatch(TracedVersion::hasAmbiguousOrigin)
             || records.isFormatEnabled(FeatureFormat.RELEASE_05);
     change(
         found.stream()
-            .filter(it -> storesUntraced || !it.hasAmbiguousOrigin())
+            .filter(it -> keepAmbiguous || !it.hasAmbiguousOrigin())
             .map(it -> TracedVersion.KIND.put(keyPrefix + it.id(), it)));
   }
 

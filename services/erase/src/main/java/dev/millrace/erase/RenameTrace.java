@@ -78,14 +78,16 @@ final class RenameTrace {
         results.existing().stream().collect(Collectors.toMap(TracedVersion::id, it -> it));
     // Only moves that copied the current version are followed. A `whole` move took the entire
     // history along, and left nothing under the old name.
-    scope.moves().stream().filter(move -> !move.whole()).forEach(it -> follow(it, existing));
+    scope.moves().stream()
+        .filter(move -> !move.whole())
+        .forEach(it -> followRecordedRename(it, existing));
     int before;
     do {
       before = renamed.size();
       groups.stream()
           .filter(
               copies -> copies.size() > 1 && copies.stream().anyMatch(this::belongsToErasedFile))
-          .forEach(copies -> copies.forEach(source -> follow(source, copies)));
+          .forEach(copies -> copies.forEach(source -> inferRename(source, copies)));
     } while (renamed.size() > before);
     confirmEarlier();
   }
@@ -96,7 +98,7 @@ final class RenameTrace {
   /// If the copy has been traced, the source gets the same derivation. If the copy no longer
   /// exists, the source is only a possible match, because it may have become another file.
   /// `confirmEarlier` decides that later.
-  private void follow(MoveRecord move, Map<VersionId, TracedVersion> existing) {
+  private void followRecordedRename(MoveRecord move, Map<VersionId, TracedVersion> existing) {
     VersionId copy = move.copy().orElseThrow();
     VersionId source = move.versions().getFirst();
     String reason = "under the former name of " + move.to();
@@ -181,7 +183,7 @@ final class RenameTrace {
   /// history is a delete marker, and one of `copies` was stored under another name just before that
   /// marker. If only the copy belongs to an erased file, the earlier versions under the old name
   /// are added. If only the source does, the later versions under the new name are added.
-  private void follow(TracedVersion source, List<TracedVersion> copies) {
+  private void inferRename(TracedVersion source, List<TracedVersion> copies) {
     List<Listed> history = versions.history(source.bucket(), source.key());
     Optional<Listed> marker =
         entriesAfter(history.reversed(), source).findFirst().filter(Listed::deleteMarker);

@@ -160,8 +160,8 @@ public final class NameHistories {
       // `UNRECORDED`.
       Listed next = later.getLast();
       String id = next.version().toString();
-      HistoryGap below = gaps.get(id);
-      long knownSinceMillis = below == null ? next.storedMillis() : below.fromMillis();
+      HistoryGap gapBefore = gaps.get(id);
+      long knownSinceMillis = gapBefore == null ? next.storedMillis() : gapBefore.fromMillis();
       if (millis < knownSinceMillis && knownSinceMillis < gapsRecordedSinceMillis) {
         boolean expires =
             new RetentionForecast(catalog, bucket(name.bucket()), millis)

@@ -96,7 +96,7 @@ final class KeyImport implements AutoCloseable {
                 () ->
                     changedTagsAndLock(step)
                         .ifPresent(details -> {
-                          call(ImportOperations.SET_DETAILS, details);
+                          writeUnlessReadOnly(ImportOperations.SET_DETAILS, details);
                           run.listener().count(Count.REPAIRED);
                         })));
     removeSurplus();
@@ -138,7 +138,7 @@ final class KeyImport implements AutoCloseable {
     }
     if (!step.inPlace()) {
       VersionId id = step.copy().orElseThrow().id();
-      call(
+      writeUnlessReadOnly(
           ImportOperations.PROMOTE,
           new ImportOperations.Promotion(bucket, key, id, current.orElseThrow()));
       current = Optional.of(id);
@@ -154,7 +154,7 @@ final class KeyImport implements AutoCloseable {
     var order = new ImportOrder(source.url(), version.id(), version.modifiedMillis(), current);
     Optional<ObjectInfo> copy = Optional.empty();
     if (version.deleteMarker()) {
-      call(
+      writeUnlessReadOnly(
           ImportOperations.ADD_MARKER, new ImportOperations.ImportedMarker(bucket, key, id, order));
     } else if (run.writes()) {
       copy = Optional.of(new VersionCopy(run, source, version, bucket, id, order).store());
@@ -163,7 +163,8 @@ final class KeyImport implements AutoCloseable {
     run.listener().imported(version, copy);
   }
 
-  private <Q extends Record> void call(Operation<Q, Operation.None> change, Q request) {
+  private <Q extends Record> void writeUnlessReadOnly(
+      Operation<Q, Operation.None> change, Q request) {
     if (run.writes()) {
       var _ = run.target().call(change, request);
     }

@@ -108,7 +108,7 @@ final class DeltaActions {
   private void readFile(String action, JsonParser json) throws IOException {
     String path = "";
     State added = State.LIVE;
-    List<String> partitions = new ArrayList<>();
+    List<String> partitionFolderPrefixes = new ArrayList<>();
     for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
       JsonToken value = json.nextToken();
       if (field.equals("path")) {
@@ -117,7 +117,7 @@ final class DeltaActions {
         added = State.PARTLY_DELETED;
       } else if (value == JsonToken.START_OBJECT && field.equals("partitionValues")) {
         while (json.nextFieldName() != null) {
-          partitions.add("/" + json.currentName() + "=");
+          partitionFolderPrefixes.add("/" + json.currentName() + "=");
           json.nextToken();
           json.skipChildren();
         }
@@ -134,7 +134,10 @@ final class DeltaActions {
       // A query takes the values of partition columns from the folder names, so a file whose path
       // doesn't show all its partitions is unsupported.
       files.accept(
-          path, partitions.stream().allMatch(("/" + path)::contains) ? added : State.UNSUPPORTED);
+          path,
+          partitionFolderPrefixes.stream().allMatch(("/" + path)::contains)
+              ? added
+              : State.UNSUPPORTED);
     }
   }
 }

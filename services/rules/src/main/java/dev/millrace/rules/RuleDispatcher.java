@@ -192,7 +192,7 @@ record RuleDispatcher(
         submit(batch.job(), trackedFiles.files(batch.job()));
       }
     }
-    endQuietTimes();
+    endQuietPeriods();
     for (int round = 0;
         round < MAX_BATCHES_PER_STEP
             && trackedFiles.progress().jobs().size() < action.maxConcurrentJobs();
@@ -264,7 +264,7 @@ record RuleDispatcher(
 
   /// Requeues the files whose quiet period has ended, and records when the next one ends.
   /// `afterChange` queues any file that isn't in a job.
-  private void endQuietTimes() {
+  private void endQuietPeriods() {
     long now = parts.clock().currentMillis();
     if (trackedFiles.progress().quietMillis().filter(end -> end <= now).isPresent()) {
       trackedFiles

@@ -163,7 +163,7 @@ final class StripeRead {
   /// every unfilled slot, in parallel, until all slots are filled.
   private boolean decode(Span span, int excludedShard) {
     StoragePolicy.Erasure policy = span.stripe().policy();
-    Deque<Integer> untried = sources(span);
+    Deque<Integer> untried = shardsByPreference(span);
     untried.removeIf(index -> index == excludedShard || index == span.shard());
     int length = span.bytesOf(span.shard());
     int[] sources = new int[policy.data()];
@@ -200,7 +200,7 @@ final class StripeRead {
 
   /// Returns the indexes of the shards to decode from, best first. A shard that ends before the
   /// span is all zeros there, and needs no read.
-  private Deque<Integer> sources(Span span) {
+  private Deque<Integer> shardsByPreference(Span span) {
     List<NodeId> members = span.volume().members();
     return replicaSelector.order(members, Clock.system().nanoTime()).stream()
         .map(members::indexOf)

@@ -223,7 +223,7 @@ public final class BlockCache {
         }
         block = known == null ? missing.getFirst() : known;
         trackSequentialRun(index, reorderToleranceBlocks);
-        ahead = nextPrefetchRun();
+        ahead = nextBlocksToPrefetch();
       }
       if (!ahead.isEmpty()) {
         Thread.ofVirtual().name("mount-read-ahead").start(() -> fetch(ahead));
@@ -256,7 +256,7 @@ public final class BlockCache {
     /// Returns the next run of blocks to prefetch, which is empty until half of the read-ahead
     /// window has been consumed.
     @GuardedBy("BlockCache.this")
-    private List<Block> nextPrefetchRun() {
+    private List<Block> nextBlocksToPrefetch() {
       if (!streaming) {
         return List.of();
       }
@@ -271,23 +271,24 @@ public final class BlockCache {
         return List.of();
       }
       long end = Math.min(from + halfWindowBlocks, Math.ceilDiv(sizeBytes, BLOCK_BYTES));
-      List<Block> run = new ArrayList<>();
+      List<Block> consecutive = new ArrayList<>();
       for (long next = from; next < end && !blocks.containsKey(new Key(this, next)); next++) {
-        run.add(addPendingBlock(this, next));
+        consecutive.add(addPendingBlock(this, next));
       }
-      aheadEnd = from + Math.max(1, run.size());
-      return run;
+      aheadEnd = from + Math.max(1, consecutive.size());
+      return consecutive;
     }
 
-    private void fetch(List<Block> run) {
+    private void fetch(List<Block> consecutive) {
       RuntimeException failure = null;
       try {
-        long length = run.stream().mapToLong(block -> block.length).sum();
-        source.transferTo(run.getFirst().key.index() * BLOCK_BYTES, length, new Filler(run));
+        long length = consecutive.stream().mapToLong(block -> block.length).sum();
+        source.transferTo(
+            consecutive.getFirst().key.index() * BLOCK_BYTES, length, new Filler(consecutive));
       } catch (RuntimeException e) {
         failure = e;
       } finally {
-        for (Block block : run) {
+        for (Block block : consecutive) {
           if (block.completed.getCount() > 0) {
             complete(block, null, failure == null ? endedEarly() : failure);
           }
@@ -322,8 +323,8 @@ public final class BlockCache {
     private byte @Nullable [] bytes;
     private int filled;
 
-    Filler(List<Block> run) {
-      this.left = new ArrayDeque<>(run);
+    Filler(List<Block> consecutive) {
+      this.left = new ArrayDeque<>(consecutive);
     }
 
     @Override

@@ -238,7 +238,7 @@ final class OpenFile {
   synchronized void write(ByteBuffer source, long offset) {
     long end = offset + source.remaining();
     spool(currentAttributes.sizeBytes()).write(source, offset);
-    changed(Math.max(end, currentAttributes.sizeBytes()), State.WRITTEN);
+    recordChange(Math.max(end, currentAttributes.sizeBytes()), State.WRITTEN);
   }
 
   /// The stored version that this file equals, if it has no unsaved changes.
@@ -263,7 +263,7 @@ final class OpenFile {
       setContent(new StoredBytes(parts.store(), parts.cache(), source));
     }
     long count = Math.min(length, source.sizeBytes() - offset);
-    changed(offset + count, State.WRITTEN);
+    recordChange(offset + count, State.WRITTEN);
     return Optional.of(count);
   }
 
@@ -277,7 +277,7 @@ final class OpenFile {
       return false;
     }
     // Only update the modification time.
-    changed(0, state);
+    recordChange(0, state);
     switchTo(parts.store().copy(source, currentPath, currentAttributes.attributes()));
     parts.lookupCache().forget(currentPath);
     return true;
@@ -307,7 +307,7 @@ final class OpenFile {
   synchronized void resize(long sizeBytes) {
     if (sizeBytes != currentAttributes.sizeBytes()) {
       spool(Math.min(sizeBytes, currentAttributes.sizeBytes())).resize(sizeBytes);
-      changed(sizeBytes, State.WRITTEN);
+      recordChange(sizeBytes, State.WRITTEN);
     }
   }
 
@@ -336,7 +336,7 @@ final class OpenFile {
   }
 
   @GuardedBy("this")
-  private void changed(long sizeBytes, State now) {
+  private void recordChange(long sizeBytes, State now) {
     long millis = parts.clock().currentMillis();
     FileAttributes attributes =
         new FileAttributes(
@@ -400,7 +400,7 @@ final class OpenFile {
     }
     if (truncate || content == null) {
       spool(0).resize(0);
-      changed(0, State.BEGUN);
+      recordChange(0, State.BEGUN);
     }
     writers++;
     return generation;

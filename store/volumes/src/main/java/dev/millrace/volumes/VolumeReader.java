@@ -29,19 +29,19 @@ final class VolumeReader {
         chunk,
         find(chunk),
         (segment, at) -> {
-          int frames = at.layout().frameCount();
-          if (firstFrame < 0 || frameCount < 1 || firstFrame > frames - frameCount) {
+          int totalFrames = at.layout().frameCount();
+          if (firstFrame < 0 || frameCount < 1 || firstFrame > totalFrames - frameCount) {
             throw new MillraceException(
                 ErrorCode.INVALID_RANGE,
                 "chunk %s: frames %d to %d: it has %d: ask for those"
-                    .formatted(chunk, firstFrame, firstFrame + frameCount - 1L, frames));
+                    .formatted(chunk, firstFrame, firstFrame + frameCount - 1L, totalFrames));
           }
           int length =
               volume
                   .context
                   .records()
                   .readFrames(segment, chunk, at, firstFrame, frameCount, target);
-          if (frameCount == frames) {
+          if (frameCount == totalFrames) {
             volume.clearDamage(chunk); // An earlier error may have been transient.
           }
           return length;

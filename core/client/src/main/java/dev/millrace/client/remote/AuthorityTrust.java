@@ -42,11 +42,11 @@ import org.jspecify.annotations.Nullable;
 /// the token can compute. The client doesn't send the token before it has checked this proof.
 public final class AuthorityTrust implements TlsChoice {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
-  private static final int PROOF_BYTES = 256;
+  private static final int MAX_PROOF_BYTES = 256;
 
   /// The TLS server name (SNI) that asks a gateway for the certificate from the cluster's own
   /// authority.
-  private static final Optional<String> NAME = Optional.of(ServerCertificates.INTERNAL_NAME);
+  private static final Optional<String> SERVER_NAME = Optional.of(ServerCertificates.INTERNAL_NAME);
 
   private final BearerToken token;
 
@@ -109,7 +109,8 @@ public final class AuthorityTrust implements TlsChoice {
     // Receives the last certificate of the presented chain, which claims to be the authority.
     AtomicReference<X509Certificate> last = new AtomicReference<>();
     TlsChoice acceptAnyCertificate =
-        TlsChoice.of(ServerTrust.context(presented -> last.set(presented.chain().getLast())), NAME);
+        TlsChoice.of(
+            ServerTrust.context(presented -> last.set(presented.chain().getLast())), SERVER_NAME);
     try (ConnectionPool connections =
             new ConnectionPool(
                 gateway.host(), gateway.port(), Optional.empty(), acceptAnyCertificate);
@@ -123,7 +124,7 @@ public final class AuthorityTrust implements TlsChoice {
       }
       X509Certificate authority = Objects.requireNonNull(last.get());
       byte[] expected = token.proofOf(Fingerprint.of(authority)).getBytes(US_ASCII);
-      if (!MessageDigest.isEqual(response.body().readNBytes(PROOF_BYTES), expected)) {
+      if (!MessageDigest.isEqual(response.body().readNBytes(MAX_PROOF_BYTES), expected)) {
         throw new MillraceException(
             ErrorCode.UNAUTHENTICATED,
             "gateway %s: it doesn't recognise this home's token: copy the files 'gateways' and 'token' from a gateway's home again, or use 'millrace login'"
@@ -165,6 +166,6 @@ public final class AuthorityTrust implements TlsChoice {
                               file.map(path -> "; if the cluster was replaced, remove " + path)
                                   .orElse("")));
                 });
-    return TlsChoice.of(ServerTrust.context(chainCheck), NAME);
+    return TlsChoice.of(ServerTrust.context(chainCheck), SERVER_NAME);
   }
 }

@@ -44,10 +44,10 @@ final class Inbox {
   ///
   /// @return false when the loop has ended, or soon will
   boolean put(Runnable task) {
-    boolean[] taken = {false};
+    boolean[] queued = {false};
     Waits.uninterrupted(() -> {
-      while (!closed && !taken[0]) {
-        taken[0] = tasks.offer(task, 1, TimeUnit.SECONDS);
+      while (!closed && !queued[0]) {
+        queued[0] = tasks.offer(task, 1, TimeUnit.SECONDS);
       }
     });
     if (closed) {

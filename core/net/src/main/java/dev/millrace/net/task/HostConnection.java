@@ -142,7 +142,7 @@ final class HostConnection implements Registration {
       }
     } catch (MillraceException e) {
       workersKnown.countDown();
-      failed(request, e);
+      pauseAfterFailedRequest(request, e);
     }
   }
 
@@ -166,7 +166,7 @@ final class HostConnection implements Registration {
                     throw e;
                   });
         }
-        failed(batch, e);
+        pauseAfterFailedRequest(batch, e);
       }
     }
   }
@@ -180,7 +180,7 @@ final class HostConnection implements Registration {
         try {
           directives.add(new WorkerDirective.Start(worker, change.apply(order)));
         } catch (MillraceException e) {
-          fail(worker, order.attempt(), e);
+          failAttempt(worker, order.attempt(), e);
         }
       } else {
         directives.add(directive);
@@ -189,13 +189,13 @@ final class HostConnection implements Registration {
     return batch.with(directives);
   }
 
-  private void fail(NodeId worker, AttemptId attempt, MillraceException reason) {
+  private void failAttempt(NodeId worker, AttemptId attempt, MillraceException reason) {
     host.report(
         worker,
         new TaskReport.Failed(attempt, reason.code(), String.valueOf(reason.getMessage()), ""));
   }
 
-  private void failed(WorkerRequest request, MillraceException failure) {
+  private void pauseAfterFailedRequest(WorkerRequest request, MillraceException failure) {
     host.failed(request, failure, shared.clock().nanoTime());
     Waits.pause("link to a worker", RETRY_AFTER);
   }
@@ -221,7 +221,7 @@ final class HostConnection implements Registration {
             rejection.get().code() == ErrorCode.ACCESS_DENIED
                 ? new WorkerDirective.Release(result.worker(), List.of(attempt))
                 : new WorkerDirective.Discard(result.worker(), attempt));
-        fail(result.worker(), attempt, rejection.get());
+        failAttempt(result.worker(), attempt, rejection.get());
       } else {
         host.report(result.worker(), result.report());
       }

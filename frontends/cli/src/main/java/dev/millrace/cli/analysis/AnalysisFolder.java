@@ -141,7 +141,7 @@ sealed interface AnalysisFolder {
       Path target = folder.resolve(name);
       Set<String> received = new HashSet<>();
       boolean hadEarlierResult = Files.exists(target.resolve(Report.FILE));
-      Optional<Bytes> before = read(target.resolve(Report.FILE));
+      Optional<Bytes> earlierReport = read(target.resolve(Report.FILE));
       for (StoredSource file : StoredSource.listWithPrefix(files, BucketName.RESULTS, job + "/")) {
         String path = file.ref().key().value().substring((job + "/").length());
         failIfPresent(path, LocalNames.forbiddenReason(target, path));
@@ -150,7 +150,7 @@ sealed interface AnalysisFolder {
       }
       // Remove the earlier result's files that the new result didn't overwrite.
       if (hadEarlierResult) {
-        if (!before.equals(read(target.resolve(Report.FILE)))) {
+        if (!earlierReport.equals(read(target.resolve(Report.FILE)))) {
           session.printNotice(Text.printable(target.toString()) + ": replaced an existing result");
         }
         OPTIONAL_FILES.stream()

@@ -134,9 +134,9 @@ public final class CopyCommand implements Command {
     ObjectInfo created;
     if (move) {
       // Pin the current version, so that the move never removes a newer one.
-      ObjectRef seen = GetCommand.lookUpOrExplain(files, selected, () -> files.stat(ref)).ref();
+      ObjectRef pinned = GetCommand.lookUpOrExplain(files, selected, () -> files.stat(ref)).ref();
       var affected = new AffectedLinksAndAnalyses(session, source, false);
-      created = ReferenceCopier.move(files, seen, destination.ref(Optional.empty()));
+      created = ReferenceCopier.move(files, pinned, destination.ref(Optional.empty()));
       affected.movedTo(selected.selection(), target);
     } else {
       created =

@@ -82,9 +82,9 @@ record PutSource(String typed, Path path, boolean folder, boolean contentsOnly, 
   static void checkDistinct(
       List<PutSource> sources, ObjectName target, Function<PutSource, LocalTree> trees) {
     Map<String, PutSource> names = new HashMap<>();
-    boolean mayInterleave = false;
+    boolean mustCompareFiles = false;
     for (PutSource source : sources) {
-      mayInterleave |= source.contentsOnly() && sources.size() > 1;
+      mustCompareFiles |= source.contentsOnly() && sources.size() > 1;
       // Drop a folder's trailing slash, so that it also collides with a file of the same name.
       String name =
           source.folder() && !source.contentsOnly()
@@ -96,7 +96,7 @@ record PutSource(String typed, Path path, boolean folder, boolean contentsOnly, 
             other.typed(), source.typed(), new ObjectName(target.bucket(), name));
       }
     }
-    if (mayInterleave) {
+    if (mustCompareFiles) {
       checkFiles(sources, target, trees);
     }
   }

@@ -63,7 +63,7 @@ public final class JobCommand implements Command {
     } else {
       printDetails(progress, jobs.explain(id, Explanation.SHOWN_INPUTS), session);
       JobInfo job = progress.job();
-      history.ifPresent(whole -> attempts(whole, job, session));
+      history.ifPresent(whole -> printAttempts(whole, job, session));
     }
   }
 
@@ -73,7 +73,7 @@ public final class JobCommand implements Command {
         : session.jobs().running(progress.job().id(), LogRequest.NONE);
   }
 
-  private static void usage(JobInfo job, Session session) {
+  private static void printUsage(JobInfo job, Session session) {
     ResourceUsage usage = session.jobs().usage(job.id());
     if (usage.isKnown()) {
       session.field("cpu time", Printable.duration(usage.cpuMillis()));
@@ -102,7 +102,7 @@ public final class JobCommand implements Command {
     }
   }
 
-  private static void attempts(JobHistory history, JobInfo job, Session session) {
+  private static void printAttempts(JobHistory history, JobInfo job, Session session) {
     session.line("");
     if (history.isEmpty()) {
       session.line("no attempts are recorded");
@@ -129,7 +129,7 @@ public final class JobCommand implements Command {
           session.time(job.endedMillis())
               + ", after "
               + Printable.duration(job.endedMillis() - job.createdMillis()));
-      usage(job, session);
+      printUsage(job, session);
     }
     if (progress.piecesTotal() > 0) { // Only the scheduler that ran a job knows its tasks.
       session.field(

@@ -300,7 +300,7 @@ public final class RunInputs {
     try (Progress progress = session.progress("store", false)) {
       if (local.filesIn(argument).isEmpty()) {
         ObjectInfo stored =
-            argument.equals("-") ? storeInput(progress) : storeFile(argument, progress);
+            argument.equals("-") ? storeStandardInput(progress) : storeFile(argument, progress);
         addInput(stored.ref(), label(argument));
       } else {
         addFolder(argument, progress);
@@ -357,7 +357,7 @@ public final class RunInputs {
     labels.add(labelsAreArchivePaths ? session.terminal().paths().withoutDrive(label) : label);
   }
 
-  private ObjectInfo storeInput(Progress progress) {
+  private ObjectInfo storeStandardInput(Progress progress) {
     return new Uploads(session, false)
         .uploadStream(
             session.terminal().in(),

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 public final class KeyFolder {
   private final Path root;
   private final Path realRoot;
-  private final DataFolders data = new DataFolders();
+  private final DataFolders dataFolders = new DataFolders();
   // The earlier keys that are prefixes of the current key. Only such a key can have put a file
   // where the current key needs a folder, as `a` does for `a/b`.
   private final Deque<String> earlierPrefixKeys = new ArrayDeque<>();
@@ -32,7 +32,7 @@ public final class KeyFolder {
 
   /// Creates the folder when it is missing.
   public KeyFolder(Path root) {
-    DataFolderGuard.requireOutside(root, data.findEnclosing(root));
+    DataFolderGuard.requireOutside(root, dataFolders.findEnclosing(root));
     try {
       if (Files.exists(root) && !Files.isDirectory(root)) {
         throw MillraceException.invalid(
@@ -174,7 +174,7 @@ public final class KeyFolder {
           }
           Files.createDirectory(folder);
         }
-        DataFolderGuard.requireOutside(folder, data.findEnclosing(folder));
+        DataFolderGuard.requireOutside(folder, dataFolders.findEnclosing(folder));
       } catch (IOException e) {
         throw LocalErrors.writing(folder, e);
       }

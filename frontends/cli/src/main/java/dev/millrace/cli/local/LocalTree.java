@@ -93,7 +93,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
       };
 
   private final Deque<Level> levels = new ArrayDeque<>();
-  private final DataFolders data = new DataFolders();
+  private final DataFolders dataFolders = new DataFolders();
   private final Path root;
   private final Optional<Object> homeIdentity;
   private final SymlinkMode links;
@@ -101,7 +101,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
   private final String filterPrefix;
 
   /// The [Found.Skipped] entry for a root folder that is empty, until it has been returned.
-  private @Nullable Found atRoot;
+  private @Nullable Found emptyRootEntry;
 
   /// @param home the node's own folder, which is skipped because storing it would change it
   /// @param filter selects files; an excluded folder is not read
@@ -113,11 +113,11 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
     this.links = links;
     this.filter = filter;
     this.filterPrefix = filterPrefix;
-    DataFolderGuard.requireOutside(root, data.findEnclosing(root));
+    DataFolderGuard.requireOutside(root, dataFolders.findEnclosing(root));
     try {
       homeIdentity = identity(home);
       BasicFileAttributes attributes = Files.readAttributes(root, BasicFileAttributes.class);
-      atRoot = enter(new Folder(root, "", identity(root, attributes)));
+      emptyRootEntry = enter(new Folder(root, "", identity(root, attributes)));
     } catch (IOException e) {
       throw LocalErrors.reading(root, e);
     }
@@ -135,8 +135,8 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
 
   @Override
   protected @Nullable Found findNext() {
-    Found next = atRoot;
-    atRoot = null;
+    Found next = emptyRootEntry;
+    emptyRootEntry = null;
     while (next == null && !levels.isEmpty()) {
       Level level = levels.getLast();
       if (!level.names().hasNext()) {
@@ -268,7 +268,7 @@ public final class LocalTree extends LookaheadIterator<LocalTree.Found> {
       }
       if ((junction || attributes.isSymbolicLink()) && links == SymlinkMode.FOLLOW) {
         attributes = FileModes.read(child);
-        linkedDataFolder = data.findEnclosing(child);
+        linkedDataFolder = dataFolders.findEnclosing(child);
       }
     } catch (IOException e) {
       return new Entry(name, new Found.Failed(unreadable(child, e)), null);

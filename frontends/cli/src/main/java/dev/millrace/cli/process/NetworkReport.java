@@ -63,7 +63,7 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
                     name(link.to()),
                     formatMegabits(link.rate()),
                     formatMegabits(slowerEndRate),
-                    bytes(link.rate())));
+                    formatMebibytes(link.rate())));
       }
     }
     return findings.isEmpty() ? List.of(summary()) : findings;
@@ -74,19 +74,19 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
   private String summary() {
     long slowest = lines.stream().mapToLong(Measured::rate).min().orElseThrow();
     return "No measurement is much slower than the others. The slowest is %s, which lets a file be written at about %s. If you expect more, check the network links of all machines."
-        .formatted(formatMegabits(slowest), bytes(slowest));
+        .formatted(formatMegabits(slowest), formatMebibytes(slowest));
   }
 
   private String effect(Member machine, long rate) {
     if (!storing.contains(machine.machine())) {
       return "It stores nothing, so only its own tasks and requests are limited to %s."
-          .formatted(bytes(rate));
+          .formatted(formatMebibytes(rate));
     }
     return (storing.size() <= DEFAULT_COPIES
             ? "It gets a copy of all files with three copies, and"
             : "It gets a copy or a shard of some files, and")
         + " these are written at no more than "
-        + bytes(rate)
+        + formatMebibytes(rate)
         + ".";
   }
 
@@ -120,7 +120,7 @@ record NetworkReport(List<Member> machines, List<String> storing, List<Measured>
     return number(bytesPerSecond * 8 / 1e6) + " Mbit/s";
   }
 
-  private static String bytes(long bytesPerSecond) {
+  private static String formatMebibytes(long bytesPerSecond) {
     return number(bytesPerSecond / (double) (1 << 20)) + " MiB/s";
   }
 

@@ -47,15 +47,15 @@ public final class ClusterText {
       Addresses addresses = member.addresses();
       String roles = String.join(",", Role.names(member.roles()));
       boolean alive = member.liveness() == Liveness.OPEN;
-      boolean reported = !node.usage().disks().isEmpty();
+      boolean reportedDisks = !node.usage().disks().isEmpty();
       table.row(
           member.id().brief(),
           node.contact().badLine() ? member.state() + ", bad line" : member.state(),
           status.leads(member.id()) ? roles.replace("master", "master*") : roles,
           member.machine(),
           addresses.controlPort() == 0 ? addresses.data() : addresses.control(),
-          reported ? ByteUnits.format(node.usage().storedBytes()) : UNKNOWN,
-          reported ? ByteUnits.format(node.usage().freeBytes()) : UNKNOWN,
+          reportedDisks ? ByteUnits.format(node.usage().storedBytes()) : UNKNOWN,
+          reportedDisks ? ByteUnits.format(node.usage().freeBytes()) : UNKNOWN,
           alive ? Integer.toString(node.contact().busy()) : UNKNOWN,
           alive && !node.contact().byPulse() ? "tcp" : age(node.contact().age()),
           node.version().isEmpty() ? UNKNOWN : node.version(),

@@ -75,8 +75,9 @@ public final class ConnectPages {
             target,
             limit.map(it -> it.bucket().orElseThrow() + "/" + it.prefix()));
     boolean local = Hosts.isLoopbackUrl(target.url());
-    var token = new AccountOperations.CreateToken(Optional.empty(), label, lifeMillis, limit);
-    var key =
+    var tokenRequest =
+        new AccountOperations.CreateToken(Optional.empty(), label, lifeMillis, limit);
+    var keyRequest =
         new AccessKeyOperations.CreateKey(
             Optional.empty(), label, lifeMillis, limit, Optional.empty());
     request.page(
@@ -88,21 +89,22 @@ public final class ConnectPages {
                   "token",
                   label,
                   local,
-                  steps.commandLine(request.call(AccountOperations.CREATE_TOKEN, token).token()));
+                  steps.commandLine(
+                      request.call(AccountOperations.CREATE_TOKEN, tokenRequest).token()));
           case PYTHON ->
               new Setup(
                   "Python",
                   "token",
                   label,
                   local,
-                  steps.python(request.call(AccountOperations.CREATE_TOKEN, token).token()));
+                  steps.python(request.call(AccountOperations.CREATE_TOKEN, tokenRequest).token()));
           case RCLONE ->
               new Setup(
                   "Network drive",
                   "access key",
                   label,
                   local,
-                  steps.rclone(request.call(AccessKeyOperations.CREATE, key)));
+                  steps.rclone(request.call(AccessKeyOperations.CREATE, keyRequest)));
         });
   }
 

@@ -38,7 +38,7 @@ public final class JobOutput {
     boolean replace = request.form().checked("replace");
     if (replace) {
       preview.add(
-          existing(request, new Location(output.target().bucket(), output.target().path())),
+          existingFiles(request, new Location(output.target().bucket(), output.target().path())),
           "The result replaces any of the existing files that has the same name as one of its own."
               + " If someone saves such a file from now on, the job keeps that file and reports"
               + " the conflict.");
@@ -52,7 +52,7 @@ public final class JobOutput {
             : Overwrite.of(Overwrite.Mode.NEVER));
   }
 
-  private static ChangePreview.Section existing(ConsoleRequest request, Location output) {
+  private static ChangePreview.Section existingFiles(ConsoleRequest request, Location output) {
     Stream<Location> files =
         output.isFolder()
             ? output.files(request.files())
@@ -127,7 +127,7 @@ public final class JobOutput {
     // file must be saved, so it needs only the folder. `checked` tests whether a field was sent.
     Optional<Location> output =
         form.checked("save") || (program.settings().each() && form.checked("target"))
-            ? Optional.of(picked(request, program, inputs, makesFiles, earlier))
+            ? Optional.of(pickedLocation(request, program, inputs, makesFiles, earlier))
             : form.optional("output").map(Location::parse);
     if (makesFiles && output.filter(it -> !it.path().isEmpty()).isEmpty()) {
       throw program.settings().each()
@@ -141,7 +141,7 @@ public final class JobOutput {
   /// Returns the output location that consists of the picked folder and the `name` field. If the
   /// field still shows the earlier job's result name, that exact name is used, because the form may
   /// have altered it for display. An empty field gives a default name based on the input.
-  private static Location picked(
+  private static Location pickedLocation(
       ConsoleRequest request,
       Program program,
       List<Location> inputs,

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /// `PutObject` request, and goes through the same checks.
 public final class FormUpload {
   /// The limit for the total size of the fields before the file.
-  private static final int FIELDS_BYTES = 20 << 10;
+  private static final int MAX_FIELDS_BYTES = 20 << 10;
 
   /// Matches the form fields that become headers of the `PutObject` request. The lookahead excludes
   /// the `x-amz-` fields that describe the signature or the body's encoding, and
@@ -89,7 +89,7 @@ public final class FormUpload {
   /// content. As in S3, `${filename}` in the key is replaced by the uploaded file's name.
   private static Map<String, String> fields(FormParts parts) throws IOException {
     Map<String, String> fields = new HashMap<>();
-    int remainingBytes = FIELDS_BYTES;
+    int remainingBytes = MAX_FIELDS_BYTES;
     while (remainingBytes >= 0) {
       FormParts.Head head =
           parts
@@ -111,7 +111,7 @@ public final class FormUpload {
       }
     }
     throw S3Error.MAX_MESSAGE_LENGTH_EXCEEDED.exception(
-        "The fields before the file may have " + FIELDS_BYTES + " bytes");
+        "The fields before the file may have " + MAX_FIELDS_BYTES + " bytes");
   }
 
   /// Builds the object's headers from the form's fields. The POST request's own headers aren't

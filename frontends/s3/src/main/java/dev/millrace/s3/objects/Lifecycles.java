@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /// when an object will expire under those rules.
 public final class Lifecycles {
   private static final int MAX_RULES = 1000;
-  private static final int ID_CHARS = 255;
+  private static final int MAX_ID_CHARS = 255;
 
   private Lifecycles() {}
 
@@ -121,12 +121,12 @@ public final class Lifecycles {
     // The count falls short if an id is too long or repeated.
     if (rules.stream()
             .map(LifecycleRule::id)
-            .filter(id -> id.length() <= ID_CHARS)
+            .filter(id -> id.length() <= MAX_ID_CHARS)
             .distinct()
             .count()
         < rules.size()) {
       throw S3Error.INVALID_ARGUMENT.exception(
-          "Each rule needs an ID of its own, of at most " + ID_CHARS + " characters");
+          "Each rule needs an ID of its own, of at most " + MAX_ID_CHARS + " characters");
     }
     call.millrace().bucketRules().setLifecycle(call.bucket(), rules);
     call.respond(200);

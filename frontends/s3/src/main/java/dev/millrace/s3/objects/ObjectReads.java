@@ -44,7 +44,7 @@ public final class ObjectReads {
     }
     ObjectStore.Found found = Versions.find(call);
     var info = (ObjectInfo) found.info();
-    Optional<Bytes> key =
+    Optional<Bytes> customerKey =
         Encryptions.requireMatchingCustomerKey(
             call, Encryptions.CUSTOMER, info.details().encryption());
     // Read the lifecycle rules before contacting any storage node. The request has just confirmed
@@ -79,7 +79,7 @@ public final class ObjectReads {
             headers.put(Checksums.TYPE, Checksums.type(info.details().checksum().orElseThrow()));
           });
     }
-    try (OpenObject object = found.open(selection.range().orElse(ByteRange.whole()), key)) {
+    try (OpenObject object = found.open(selection.range().orElse(ByteRange.whole()), customerKey)) {
       ByteRange.Resolved part = object.part();
       if (selection.range().isPresent()) {
         if (part.length() == 0) {

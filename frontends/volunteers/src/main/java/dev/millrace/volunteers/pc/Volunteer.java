@@ -47,7 +47,7 @@ public final class Volunteer {
   private static final long LONGEST_RETRY_MILLIS = 30_000;
 
   /// Gaps between tasks that are shorter than this aren't reported to the owner.
-  private static final long WORKING_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long MIN_REPORTED_IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /// The settings that the PC's owner has chosen.
   ///
@@ -98,7 +98,7 @@ public final class Volunteer {
     this.capacity = Capacity.of(settings.limits(), Slots.ofThisProcess());
     this.places = new Semaphore(capacity.places());
     this.pausePolicy = new PausePolicy(settings.limits(), Usage.measure(clock), clock.nanoTime());
-    this.lastWorkedNanos = clock.nanoTime() - WORKING_NANOS;
+    this.lastWorkedNanos = clock.nanoTime() - MIN_REPORTED_IDLE_NANOS;
     gateways.add(settings.gateway());
   }
 
@@ -188,7 +188,7 @@ public final class Volunteer {
     } else if (!programs.isEmpty()) {
       lastWorkedNanos = clock.nanoTime();
       reportStatus("working on " + Text.printable(String.join(", ", programs)));
-    } else if (clock.nanoTime() - lastWorkedNanos >= WORKING_NANOS) {
+    } else if (clock.nanoTime() - lastWorkedNanos >= MIN_REPORTED_IDLE_NANOS) {
       reportStatus("connected as '" + connection.name().orElseThrow() + "', waiting for tasks");
     }
   }
@@ -232,14 +232,14 @@ public final class Volunteer {
     if (advertised.isEmpty()) {
       return;
     }
-    ClientSocket.Address first = settings.gateway();
-    Set<ClientSocket.Address> all = new LinkedHashSet<>(List.of(gateways.getFirst(), first));
+    ClientSocket.Address configured = settings.gateway();
+    Set<ClientSocket.Address> all = new LinkedHashSet<>(List.of(gateways.getFirst(), configured));
     for (GatewayAddress other : advertised) {
       URI url = Login.server(other.url());
-      if (url.getScheme().equals("https") || first.url().getScheme().equals("http")) {
+      if (url.getScheme().equals("https") || configured.url().getScheme().equals("http")) {
         all.add(
             new ClientSocket.Address(
-                url, other.fingerprint().map(Fingerprint::parse), first.proxy()));
+                url, other.fingerprint().map(Fingerprint::parse), configured.proxy()));
       }
     }
     gateways.clear();

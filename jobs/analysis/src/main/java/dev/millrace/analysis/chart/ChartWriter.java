@@ -55,7 +55,7 @@ public final class ChartWriter {
 
   private final String file;
   private final OutputStream out;
-  private long written;
+  private long writtenBytes;
   private double[] times = new double[PROBE_SAMPLES];
   private double[] values = new double[PROBE_SAMPLES];
   private int buffered;
@@ -214,8 +214,8 @@ public final class ChartWriter {
 
   private Link store(long firstMicros, byte[] bytes, int length) throws IOException {
     out.write(bytes, 0, length);
-    written += length;
-    return new Link(firstMicros, written - length, length);
+    writtenBytes += length;
+    return new Link(firstMicros, writtenBytes - length, length);
   }
 
   private static byte[] bytes(List<Link> links) {

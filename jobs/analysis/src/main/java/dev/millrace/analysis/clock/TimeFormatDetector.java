@@ -217,11 +217,11 @@ public final class TimeFormatDetector {
   ///
   /// @param unit the header's unit without punctuation, such as `mmss` or `hhmm`
   private TimeFormat timeOfDayOrStopwatch(String unit) {
-    boolean mostlyTwo = twoFieldTimes.count() * 2 > timesOfDay + stopwatchTimes;
-    if (stopwatchTimes > timesOfDay || (mostlyTwo && unit.matches("m+s+|minsec"))) {
+    boolean mostlyTwoFields = twoFieldTimes.count() * 2 > timesOfDay + stopwatchTimes;
+    if (stopwatchTimes > timesOfDay || (mostlyTwoFields && unit.matches("m+s+|minsec"))) {
       return TimeFormat.MINUTES_AND_SECONDS;
     }
-    if (!mostlyTwo || unit.matches("h+m+") || !twoFieldTimes.first().matches("0?0:.*")) {
+    if (!mostlyTwoFields || unit.matches("h+m+") || !twoFieldTimes.first().matches("0?0:.*")) {
       return TimeFormat.TIME_OF_DAY;
     }
     throw formatQuestion(

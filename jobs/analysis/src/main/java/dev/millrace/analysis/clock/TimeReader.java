@@ -257,7 +257,7 @@ public final class TimeReader {
     if (state.last == NONE) {
       return early;
     }
-    long changed = change.toEpochSecond() * 1_000_000;
+    long transitionMicros = change.toEpochSecond() * 1_000_000;
     long overlapMicros = late - early;
     // The file runs backwards in time if its last step went back by more than a repeated row would,
     // if that step went back and the previous row is later than both candidates, or if the previous
@@ -265,8 +265,9 @@ public final class TimeReader {
     boolean newestFirst =
         state.step < -MAX_REPEAT_MICROS
             || (state.step < 0 && state.last > late)
-            || state.last >= changed + overlapMicros;
-    boolean passedTransition = newestFirst ? state.last < changed : state.last >= changed;
+            || state.last >= transitionMicros + overlapMicros;
+    boolean passedTransition =
+        newestFirst ? state.last < transitionMicros : state.last >= transitionMicros;
     long back = newestFirst ? late - state.last : state.last - early;
     // "Second" is in file order, so it means `early` in a file that runs backwards. `back` is how
     // far the first occurrence would go against the file's direction. The second is chosen if the

@@ -95,7 +95,7 @@ final class EcgChecks {
             judgePauses(events, ecg);
           }
           if (ecg.rate().isEmpty()) {
-            judgeRates(events);
+            judgeRateExtremes(events);
           }
           judgeRuns(
               events, (double) ecg.normalBeats() < MIN_NORMAL_BEAT_SHARE * (double) ecg.beats());
@@ -164,7 +164,7 @@ final class EcgChecks {
   ///
   /// A whole minute below 41 or above 130 is a finding, which is severe if it is below 30 or above
   /// 180. If there is no such minute, ten seconds below 30 or above 180 are a moderate finding.
-  private void judgeRates(Events events) {
+  private void judgeRateExtremes(Events events) {
     Optional<Point> low = events.lowestMinute().filter(rate -> rate.value() < RED_LOW_RATE);
     low.or(() -> events.lowestRate().filter(rate -> rate.value() < LOWEST_RATE))
         .ifPresent(

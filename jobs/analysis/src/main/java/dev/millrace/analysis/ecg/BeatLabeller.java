@@ -239,10 +239,11 @@ final class BeatLabeller {
       // An interval is clearly shorter than its neighbour if it is at most `share` (0.8 to 0.9) of
       // it. `sudden` compares it with the previous interval, and `pause` with the next.
       // If the jitter is unknown (NaN), `share` is 0.8.
-      double fall = TIMES_JITTER * classifier.jitter(i);
-      double share = 1 - (fall < MAX_SHORTENING ? Math.max(MIN_SHORTENING, fall) : MAX_SHORTENING);
-      boolean sudden = !(intervalAt(i) > share * intervalAt(i - 1));
-      boolean pause = !(intervalAt(i) > share * intervalAt(i + 1));
+      double shortening = TIMES_JITTER * classifier.jitter(i);
+      double maxRatio =
+          1 - (shortening < MAX_SHORTENING ? Math.max(MIN_SHORTENING, shortening) : MAX_SHORTENING);
+      boolean sudden = !(intervalAt(i) > maxRatio * intervalAt(i - 1));
+      boolean pause = !(intervalAt(i) > maxRatio * intervalAt(i + 1));
       // A very short interval needs no pause after it. It must be sudden or follow an early beat,
       // and must not be merely the remainder of an interval that an extra beat split in two.
       if (intervalAt(i) <= (1 - MAX_SHORTENING) * medianIntervals[i]) {

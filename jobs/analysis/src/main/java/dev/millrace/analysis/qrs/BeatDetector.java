@@ -65,10 +65,10 @@ final class BeatDetector {
 
   /// A wave may be the T wave of a sharper wave that precedes it by less than `AFTER_SECONDS` and
   /// has at least `AFTER_STRENGTH` times its strength.
-  private static final double AFTER_SECONDS = 0.3;
+  private static final double SHARPER_WAVE_SECONDS = 0.3;
 
-  private static final double AFTER_STRENGTH = 0.6;
-  private static final double AFTER_WEIGHT = 4;
+  private static final double SHARPER_WAVE_STRENGTH_RATIO = 0.6;
+  private static final double T_WAVE_WEIGHT = 4;
 
   /// Detections are discarded as noise where their ratio of strength to background is below
   /// `NOISE_CONTRAST`, and their correlation with the preceding beats is below `NOISE_LIKENESS`.
@@ -159,7 +159,7 @@ final class BeatDetector {
               + LIKENESS_WEIGHT * (likeness - NEUTRAL_LIKENESS)
               - BLUNT_WEIGHT
                   * logAboveOne(MIN_SHARPNESS_RATIO * sharpness[near] / candidate.sharpness());
-      scores[i] -= AFTER_WEIGHT * tWavePenalty(i);
+      scores[i] -= T_WAVE_WEIGHT * tWavePenalty(i);
       intervals[i] = usual[near];
     }
   }
@@ -215,9 +215,9 @@ final class BeatDetector {
       }
       for (int j = i - 1; j >= oldest; j--) {
         if (totals[j] > total && seconds - candidates.get(j).seconds() >= REFRACTORY_SECONDS) {
-          double through = totals[j] - cost(j, i);
-          if (through > total) {
-            total = through;
+          double totalViaJ = totals[j] - cost(j, i);
+          if (totalViaJ > total) {
+            total = totalViaJ;
             previous[i] = j;
           }
         }
@@ -278,8 +278,8 @@ final class BeatDetector {
   /// Returns a penalty for treating `wave` as a beat. It grows the weaker and blunter `wave` is
   /// than the adjacent `beat`, because `wave` is then probably that beat's P or T wave.
   private static double minorWavePenalty(Candidate wave, Candidate beat) {
-    double weaker = Math.min(beat.strength(), beat.level()) / wave.strength();
-    return logAboveOne(MINOR_WAVE_RATIO * weaker * beat.sharpness() / wave.sharpness());
+    double strengthRatio = Math.min(beat.strength(), beat.level()) / wave.strength();
+    return logAboveOne(MINOR_WAVE_RATIO * strengthRatio * beat.sharpness() / wave.sharpness());
   }
 
   /// Returns a penalty for a candidate that closely follows a sharper wave, and so may be its T
@@ -287,16 +287,16 @@ final class BeatDetector {
   /// ventricular beat, which can be larger than the beat itself and can resemble the normal beats.
   private double tWavePenalty(int index) {
     Candidate wave = candidates.get(index);
-    double most = 1;
+    double highestRatio = 1;
     for (int i = index - 1;
-        i >= 0 && wave.seconds() - candidates.get(i).seconds() < AFTER_SECONDS;
+        i >= 0 && wave.seconds() - candidates.get(i).seconds() < SHARPER_WAVE_SECONDS;
         i--) {
       Candidate before = candidates.get(i);
-      if (before.strength() > AFTER_STRENGTH * wave.strength()) {
-        most = Math.max(most, before.sharpness() / wave.sharpness());
+      if (before.strength() > SHARPER_WAVE_STRENGTH_RATIO * wave.strength()) {
+        highestRatio = Math.max(highestRatio, before.sharpness() / wave.sharpness());
       }
     }
-    return logAboveOne(most);
+    return logAboveOne(highestRatio);
   }
 
   private static double logAboveOne(double ratio) {
@@ -308,19 +308,19 @@ final class BeatDetector {
   private static List<Candidate> withoutNoise(List<Candidate> beats) {
     double[] contrasts = new double[beats.size()];
     Arrays.setAll(contrasts, i -> beats.get(i).strength() / beats.get(i).background());
-    double[] repeats = new double[beats.size()];
-    for (int i = 1; i < repeats.length; i++) {
+    double[] likenesses = new double[beats.size()];
+    for (int i = 1; i < likenesses.length; i++) {
       Shape shape = beats.get(i).shape();
-      repeats[i] = shape.correlation(beats.get(i - 1).shape());
+      likenesses[i] = shape.correlation(beats.get(i - 1).shape());
       if (i > 1) {
-        repeats[i] = Math.max(repeats[i], shape.correlation(beats.get(i - 2).shape()));
+        likenesses[i] = Math.max(likenesses[i], shape.correlation(beats.get(i - 2).shape()));
       }
     }
-    double[] contrast = Medians.movingMedian(contrasts, 2 * NEARBY_BEATS);
+    double[] medianContrasts = Medians.movingMedian(contrasts, 2 * NEARBY_BEATS);
     List<Candidate> kept = new ArrayList<>();
-    for (int i = 0; i < repeats.length; i++) {
-      if (contrast[i] >= NOISE_CONTRAST
-          || Medians.of(repeats, i - 2 * NEARBY_BEATS, 4 * NEARBY_BEATS + 1) >= NOISE_LIKENESS) {
+    for (int i = 0; i < likenesses.length; i++) {
+      if (medianContrasts[i] >= NOISE_CONTRAST
+          || Medians.of(likenesses, i - 2 * NEARBY_BEATS, 4 * NEARBY_BEATS + 1) >= NOISE_LIKENESS) {
         kept.add(beats.get(i));
       }
     }

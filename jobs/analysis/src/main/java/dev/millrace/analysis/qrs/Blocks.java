@@ -33,7 +33,7 @@ final class Blocks {
   /// `downsamplingFactor` input samples.
   private final double[][] block;
 
-  private final List<AsystoleFilter> asystoleFilter;
+  private final List<AsystoleFilter> asystoleFilters;
 
   /// The most recent shape of a normal beat in each lead, carried over from block to block.
   private final Map<Integer, BeatTemplate> lastNormalTemplates = new HashMap<>();
@@ -53,7 +53,7 @@ final class Blocks {
     this.downsamplingFactor = Math.max(1, (int) (hertz / WORKING_HERTZ));
     this.listener = listener;
     this.block = new double[leads][(int) (BLOCK_SECONDS * hertz / downsamplingFactor)];
-    this.asystoleFilter = Stream.generate(AsystoleFilter::new).limit(leads).toList();
+    this.asystoleFilters = Stream.generate(AsystoleFilter::new).limit(leads).toList();
     this.marginSamples = (int) (MARGIN_SECONDS * hertz / downsamplingFactor);
   }
 
@@ -133,7 +133,7 @@ final class Blocks {
       leads.add(
           new Lead(
               new LeadSamples(Arrays.copyOf(samples, samplesInBlock), hertz / downsamplingFactor),
-              asystoleFilter.get(leads.size())));
+              asystoleFilters.get(leads.size())));
     }
     // A downsampled sample lies at the midpoint of the input samples that it combines.
     double startSeconds = (start + (downsamplingFactor - 1) / 2.0) / hertz;

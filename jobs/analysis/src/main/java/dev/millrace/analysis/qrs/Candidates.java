@@ -118,7 +118,7 @@ final class Candidates {
 
   /// Takes the maximum and the lower quartile of the envelope in each window.
   private void measureWindows(double[] maxima, double[] backgrounds) {
-    double[] spread = new double[32];
+    double[] points = new double[32];
     for (int window = 0; window < maxima.length; window++) {
       int start = window * windowSamples;
       int end = end(window, maxima.length);
@@ -127,11 +127,11 @@ final class Candidates {
           maxima[window] = envelope[i];
         }
       }
-      for (int i = 0; i < spread.length; i++) {
-        spread[i] = envelope[start + i * (end - start) / spread.length];
+      for (int i = 0; i < points.length; i++) {
+        points[i] = envelope[start + i * (end - start) / points.length];
       }
-      Arrays.sort(spread);
-      backgrounds[window] = spread[spread.length / 4];
+      Arrays.sort(points);
+      backgrounds[window] = points[points.length / 4];
     }
   }
 

@@ -100,17 +100,17 @@ final class Lead {
   void markSpikes(List<Lead> leads) {
     int[] refutedMinusUndecided = new int[noise.length];
     for (int beat = 0; beat < times.length; beat++) {
-      int showing = 0;
+      int confirming = 0;
       int refuting = 0;
       for (Lead other : leads) {
         boolean shows = other.matchingBeat(times[beat]) >= 0;
-        showing += shows && other != this ? 1 : 0;
+        confirming += shows && other != this ? 1 : 0;
         refuting += !shows && other.contradicts(this, times[beat]) ? 1 : 0;
       }
-      spikes.set(beat, refuting > showing);
+      spikes.set(beat, refuting > confirming);
       // Count +1 for a marked detection, and -1 for one that no other lead confirms or refutes.
-      if (leads.size() > 1 && (showing == 0 || refuting > showing)) {
-        addNear(refutedMinusUndecided, beat, refuting > showing ? 1 : -1);
+      if (leads.size() > 1 && (confirming == 0 || refuting > confirming)) {
+        addNear(refutedMinusUndecided, beat, refuting > confirming ? 1 : -1);
       }
     }
     for (int beat : spikes.stream().toArray()) {
@@ -230,24 +230,25 @@ final class Lead {
       int from = samples.index(seconds - BEAT_SECONDS);
       Arrays.fill(envelope, from, samples.index(seconds + BEAT_SECONDS) + 1, 0);
     }
-    double[] shares = new double[(int) Math.ceil(samples.seconds())];
-    for (int second = 0; second < shares.length; second++) {
+    double[] noiseBySecond = new double[(int) Math.ceil(samples.seconds())];
+    for (int second = 0; second < noiseBySecond.length; second++) {
       int from = samples.index(second);
       int to = samples.index(second + 1) + 1;
       double squares = 0;
-      double steep = times.length == 0 ? 0 : QUIET_SLOPE_RATIO * strengths[nearestBeat(second)];
+      double steepThreshold =
+          times.length == 0 ? 0 : QUIET_SLOPE_RATIO * strengths[nearestBeat(second)];
       for (int i = from; i < to; i++) {
         squares += envelope[i] * envelope[i];
-        if (envelope[i] > steep) {
+        if (envelope[i] > steepThreshold) {
           steepSamples.set(i);
         }
       }
-      shares[second] =
+      noiseBySecond[second] =
           times.length == 0 || !samples.absent.get(from, to).isEmpty()
               ? WORST_NOISE
               : Math.min(
                   WORST_NOISE, Math.sqrt(squares / (to - from)) / strengths[nearestBeat(second)]);
     }
-    return shares;
+    return noiseBySecond;
   }
 }

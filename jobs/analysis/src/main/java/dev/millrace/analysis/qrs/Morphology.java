@@ -40,7 +40,7 @@ final class Morphology {
   /// A beat has an unusual shape if its distance from the template exceeds three limits:
   /// `OTHER_DISTANCE`, `TIMES_SCATTER` times the scatter of the model beats, and `TIMES_NOISE`
   /// times the lead's noise.
-  private static final double OTHER_DISTANCE = BeatTemplate.MAX_SAME_KIND_DISTANCE;
+  private static final double UNUSUAL_DISTANCE = BeatTemplate.MAX_SAME_KIND_DISTANCE;
 
   private static final double TIMES_SCATTER = 2.5;
   private static final double TIMES_NOISE = 2.5;
@@ -223,7 +223,7 @@ final class Morphology {
     // counts as unusual.
     double limit =
         Math.max(
-            Math.max(OTHER_DISTANCE, TIMES_SCATTER * template.scatter()),
+            Math.max(UNUSUAL_DISTANCE, TIMES_SCATTER * template.scatter()),
             TIMES_NOISE * lead.noise(seconds));
     // The lead's weight falls with the cube of its uncertainty, so a clean lead dominates a noisy
     // one. The uncertainty grows with the model beats' scatter, the noise, and nearby artefacts.
@@ -312,7 +312,7 @@ final class Morphology {
   /// the best match at slightly shifted times is used.
   private static double distance(LeadSamples samples, double seconds, Shape shape) {
     double distance = shape.distance(Shape.at(samples, seconds));
-    return distance < OTHER_DISTANCE / 2
+    return distance < UNUSUAL_DISTANCE / 2
         ? distance
         : shape.distanceNear(samples, seconds, SHIFT_SECONDS);
   }

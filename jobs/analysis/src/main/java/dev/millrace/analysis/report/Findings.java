@@ -152,7 +152,7 @@ public final class Findings {
     boolean succeeded = failure.isEmpty();
     Map<String, Report.Channel> channelStatistics = new LinkedHashMap<>();
     channels.forEach((name, counter) -> channelStatistics.put(name, counter.statistics()));
-    List<Report.Person> all =
+    List<Report.Person> allPersons =
         derivedVitalSigns.isEmpty()
             ? List.copyOf(persons)
             : List.of(
@@ -173,7 +173,7 @@ public final class Findings {
         List.copyOf(warnings),
         succeeded ? channelStatistics : Map.of(),
         start,
-        succeeded ? all : List.of(),
+        succeeded ? allPersons : List.of(),
         succeeded ? ecg : Optional.empty(),
         succeeded ? List.copyOf(charts) : List.of(),
         Report.NOTICE,
@@ -187,7 +187,7 @@ public final class Findings {
             .toList(),
         Optional.of(setting),
         succeeded && proposesTemplate
-            ? LikelySetting.of(all, ecg, start)
+            ? LikelySetting.of(allPersons, ecg, start)
                 .filter(likely -> likely != setting)
                 .map(Template.Setting::template)
             : Optional.empty(),

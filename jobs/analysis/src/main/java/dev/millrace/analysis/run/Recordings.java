@@ -148,10 +148,10 @@ public final class Recordings {
 
   /// The paths of the files that belong to no recording, each with the reason.
   public Map<String, String> leftOut() {
-    Set<String> parts = secondaryFiles();
+    Set<String> secondaryPaths = secondaryFiles();
     Map<String, String> reasons = new LinkedHashMap<>();
     others.forEach((fullPath, other) -> {
-      if (!candidates.containsKey(fullPath) && !parts.contains(fullPath)) {
+      if (!candidates.containsKey(fullPath) && !secondaryPaths.contains(fullPath)) {
         Optional<String> format =
             reasons.size() < MAX_OPENED && OtherFormats.hasUnsupportedExtension(fullPath)
                 ? OtherFormats.detect(other.file().get())
@@ -222,13 +222,15 @@ public final class Recordings {
   /// equal too, the name starts at the folder where the full paths diverge: `lab/a/ecg.csv` and
   /// `lab/b/ecg.csv` are named `a/ecg.csv` and `b/ecg.csv`.
   public List<Found> list() {
-    Set<String> parts = secondaryFiles();
+    Set<String> secondaryPaths = secondaryFiles();
     List<Candidate> mains =
-        candidates.values().stream().filter(one -> !parts.contains(one.fullPath())).toList();
-    Map<String, Integer> stems = new HashMap<>();
+        candidates.values().stream()
+            .filter(one -> !secondaryPaths.contains(one.fullPath()))
+            .toList();
+    Map<String, Integer> stemCounts = new HashMap<>();
     Map<String, Integer> paths = new HashMap<>();
     for (Candidate one : mains) {
-      stems.merge(nameOf(one.path()), 1, Integer::sum);
+      stemCounts.merge(nameOf(one.path()), 1, Integer::sum);
       paths.merge(one.path(), 1, Integer::sum);
     }
     List<Found> found = new ArrayList<>();
@@ -237,7 +239,8 @@ public final class Recordings {
       // The stem (the path without its extension) must be neither another file's stem nor another
       // file's path. For example, `a.csv.txt` can't be named `a.csv` if there is a file `a.csv`.
       boolean stemIsUnique =
-          stems.getOrDefault(stem, 0) == 1 && (stem.equals(one.path()) || !paths.containsKey(stem));
+          stemCounts.getOrDefault(stem, 0) == 1
+              && (stem.equals(one.path()) || !paths.containsKey(stem));
       String name =
           stemIsUnique
               ? stem
@@ -253,13 +256,13 @@ public final class Recordings {
   /// Returns the length of the common parent folder of all candidates that have the same relative
   /// path as `one`.
   private static int commonFolderLength(Candidate one, List<Candidate> all) {
-    List<String> places =
+    List<String> fullPaths =
         all.stream()
             .filter(other -> other.path().equals(one.path()))
             .map(Candidate::fullPath)
             .toList();
     int end = one.fullPath().lastIndexOf('/') + 1;
-    for (String fullPath : places) {
+    for (String fullPath : fullPaths) {
       while (!fullPath.regionMatches(0, one.fullPath(), 0, end)) {
         end = one.fullPath().lastIndexOf('/', end - 2) + 1;
       }
@@ -269,15 +272,15 @@ public final class Recordings {
 
   /// Returns the full paths of the secondary files of all recordings.
   private Set<String> secondaryFiles() {
-    Set<String> parts = new HashSet<>();
+    Set<String> secondaryPaths = new HashSet<>();
     for (Candidate one : candidates.values()) {
       String folder = one.fullPath().substring(0, one.fullPath().lastIndexOf('/') + 1);
       one.files().stream()
           .skip(1)
           .map(part -> folder + part.name())
           .filter(part -> !part.equals(one.fullPath()))
-          .forEach(parts::add);
+          .forEach(secondaryPaths::add);
     }
-    return parts;
+    return secondaryPaths;
   }
 }

@@ -81,16 +81,16 @@ final class WfdbFile {
   /// Puts the next samples into `frame`. A skewed signal runs out before the recording ends, and
   /// then yields NaN.
   void read(double[] frame) {
-    boolean stored = framesLeft-- > 0;
+    boolean inFile = framesLeft-- > 0;
     for (int i = 0; i < signals.length; i++) {
       Signal signal = signals[i];
       for (int k = 0; k < signal.samplesPerFrame(); k++) {
-        int sample = stored ? input.next() : missingSampleCode;
-        if (storesDifferences && stored) {
+        int sample = inFile ? input.next() : missingSampleCode;
+        if (storesDifferences && inFile) {
           sample += previous[i];
           previous[i] = sample;
         }
-        checksums[i] += stored ? sample : 0;
+        checksums[i] += inFile ? sample : 0;
         if (frameOffsets[i] >= 0) {
           frame[frameOffsets[i] + k] =
               sample == missingSampleCode

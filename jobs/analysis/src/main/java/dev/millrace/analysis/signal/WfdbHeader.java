@@ -150,11 +150,11 @@ record WfdbHeader(
     return new Signal(
         fields[0],
         code,
-        (int) Math.max(1, number(format.group(2), 1)),
-        (int) number(format.group(3), 0),
-        number(format.group(4), 0),
+        (int) Math.max(1, numberOr(format.group(2), 1)),
+        (int) numberOr(format.group(3), 0),
+        numberOr(format.group(4), 0),
         gain == 0 ? 1 : gain,
-        number(scale.group(2), zero),
+        numberOr(scale.group(2), zero),
         gain == 0 ? Channel.ADC_UNIT : Objects.requireNonNullElse(scale.group(3), "mV"),
         fields.length > 5 && code == WfdbFormat.DIFFERENCES
             ? Integer.parseInt(fields[5])
@@ -185,7 +185,7 @@ record WfdbHeader(
     }
   }
 
-  private static long number(@Nullable String text, long absent) {
+  private static long numberOr(@Nullable String text, long absent) {
     return text == null ? absent : Long.parseLong(text);
   }
 

@@ -250,8 +250,9 @@ final class WfdbReader implements SignalReader {
       // A record may begin with a layout segment, which declares the signals but stores no samples
       // (format `NONE`) and often gives no gain. The unit is therefore taken from the first segment
       // that has samples.
-      boolean first = signal.format() != WfdbFormat.NONE && channelsWithSamples.add(keys.get(i));
-      if (first && signal.unit().equals(Channel.ADC_UNIT)) {
+      boolean firstWithSamples =
+          signal.format() != WfdbFormat.NONE && channelsWithSamples.add(keys.get(i));
+      if (firstWithSamples && signal.unit().equals(Channel.ADC_UNIT)) {
         warnings.accept(
             signal.name()
                 + " is uncalibrated, because its gain is 0 or missing: its values are steps of the converter");
@@ -260,7 +261,7 @@ final class WfdbReader implements SignalReader {
         frameOffsets.put(keys.get(i), frameSamples);
         frameSamples += signal.samplesPerFrame();
       } else if (existing.samplesPerFrame() != signal.samplesPerFrame()
-          || !(first || existing.unit().equalsIgnoreCase(signal.unit()))) {
+          || !(firstWithSamples || existing.unit().equalsIgnoreCase(signal.unit()))) {
         throw new UnreadableTableException(
             segment.file(),
             signal.name() + " has another rate or unit than in the segments before",

@@ -59,7 +59,7 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
 
   private int blockBytes;
   private int rowCount;
-  private long damaged;
+  private long nonNumberRowCount;
 
   /// One or more moments for the algorithms.
   private interface Moments {
@@ -100,7 +100,7 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
 
   /// The number of kept rows that have text in place of a number.
   long rowsWithNonNumbers() {
-    return damaged;
+    return nonNumberRowCount;
   }
 
   @Override
@@ -218,7 +218,7 @@ final class CleanedRowSink implements ExternalSort.Sink, AutoCloseable {
         hasNonNumber |= cells.state(i) == Cells.State.NOT_A_NUMBER;
       }
     }
-    damaged += hasNonNumber ? 1 : 0;
+    nonNumberRowCount += hasNonNumber ? 1 : 0;
   }
 
   private void resolveLooseSensorCode(Reading row, int index) {

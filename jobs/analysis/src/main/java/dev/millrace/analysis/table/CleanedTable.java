@@ -79,14 +79,14 @@ final class CleanedTable {
     CsvWriter csv = new CsvWriter(quoted).text("");
     labels.forEach(csv::text);
     csv.endRow();
-    byte[] prefix = quoted.toByteArray();
-    int longest = TimeWriter.MAX_BYTES + prefix.length + MAX_NUMBER_BYTES * columnFields;
-    byte[] text = new byte[8 * longest];
+    byte[] labelBytes = quoted.toByteArray();
+    int maxRowBytes = TimeWriter.MAX_BYTES + labelBytes.length + MAX_NUMBER_BYTES * columnFields;
+    byte[] text = new byte[8 * maxRowBytes];
     int at = 0;
     for (int row = 0, count = rows.count(); row < count; row++) {
       at = times.write(rows.micros(row), text, at);
-      System.arraycopy(prefix, 0, text, at, prefix.length);
-      at += prefix.length - 1;
+      System.arraycopy(labelBytes, 0, text, at, labelBytes.length);
+      at += labelBytes.length - 1;
       // The block has a `column` for only some of the table's fields. The others stay empty.
       for (int field = 0, column = 0; field < columnFields; field++) {
         text[at++] = ',';
@@ -96,7 +96,7 @@ final class CleanedTable {
       }
       text[at++] = '\n';
       // Flush the buffer if another row might not fit, and after the last row.
-      if (at + longest > text.length || row + 1 == count) {
+      if (at + maxRowBytes > text.length || row + 1 == count) {
         out.write(text, 0, at);
         at = 0;
       }

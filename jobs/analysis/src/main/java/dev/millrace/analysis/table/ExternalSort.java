@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// through the sort as a unit, unless other rows have to be placed among its rows.
 final class ExternalSort {
   private static final int FAN_IN = 32;
-  private static final int BLOCK_BYTES = 1 << 15;
+  private static final int PAGE_BYTES = 1 << 15;
 
   /// If a row is out of order after at least this many ordered rows, it starts a new run directly
   /// instead of being buffered for sorting. This typically happens where the next person's rows
@@ -61,7 +61,7 @@ final class ExternalSort {
     /// 0 for a new run. Merging `FAN_IN` runs of one level gives a run of the next level.
     final int level;
 
-    private ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+    private ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
     private @Nullable DataInputStream in;
     private long count;
     private long readingsLeft;
@@ -76,29 +76,29 @@ final class ExternalSort {
     @Override
     public void add(Reading reading) throws IOException {
       int maxBytes = reading.heapBytes();
-      if (block.remaining() < maxBytes) {
-        writeBlock();
-        block = maxBytes > block.capacity() ? ByteBuffer.allocate(maxBytes) : block;
+      if (page.remaining() < maxBytes) {
+        writePage();
+        page = maxBytes > page.capacity() ? ByteBuffer.allocate(maxBytes) : page;
       }
-      reading.write(block, last);
+      reading.write(page, last);
       count++;
       last = reading;
     }
 
-    private void writeBlock() throws IOException {
-      if (block.position() > 0) {
-        new DataOutputStream(spool).writeInt(block.position());
-        spool.write(block.array(), 0, block.position());
-        block.clear();
+    private void writePage() throws IOException {
+      if (page.position() > 0) {
+        new DataOutputStream(spool).writeInt(page.position());
+        spool.write(page.array(), 0, page.position());
+        page.clear();
       }
     }
 
     /// Prepares to read from the beginning.
     void rewind() throws IOException {
       if (in == null) {
-        writeBlock();
+        writePage();
       }
-      block.limit(0);
+      page.limit(0);
       in = new DataInputStream(spool.read());
       readingsLeft = count;
     }
@@ -108,10 +108,10 @@ final class ExternalSort {
       if (in == null || readingsLeft == 0) {
         return false;
       }
-      if (!block.hasRemaining()) {
-        in.readFully(block.array(), 0, block.clear().limit(in.readInt()).limit());
+      if (!page.hasRemaining()) {
+        in.readFully(page.array(), 0, page.clear().limit(in.readInt()).limit());
       }
-      last = Reading.read(block, last);
+      last = Reading.read(page, last);
       readingsLeft--;
       return true;
     }

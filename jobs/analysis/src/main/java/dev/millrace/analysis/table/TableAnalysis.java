@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// (`Table.MoreColumns`), the first pass starts again with all the columns.
 public final class TableAnalysis {
   private static final long SORT_BYTES = 8 << 20;
-  private static final int BLOCK_CHARS = 1 << 17;
+  private static final int BATCH_CHARS = 1 << 17;
 
   /// The heap overhead of a row beyond its text, in the same unit as [#BLOCK_CHARS].
   private static final int ROW_CHARS = 32;
@@ -154,24 +154,24 @@ public final class TableAnalysis {
     try (Table.Cursor rows = layout.table().open(output::checkCancelled);
         OrderedWork<List<RowReader.Outcome>> work = output.inParallel(this::addToSort)) {
       while (true) {
-        List<Table.Row> block = nextBlock(rows);
-        if (block.isEmpty()) {
+        List<Table.Row> batch = nextBatch(rows);
+        if (batch.isEmpty()) {
           break;
         }
-        work.add(() -> reader.read(block, allowBlocks));
+        work.add(() -> reader.read(batch, allowBlocks));
       }
       work.finish();
     }
   }
 
-  private static List<Table.Row> nextBlock(Table.Cursor rows) throws IOException {
-    List<Table.Row> block = new ArrayList<>(BLOCK_CHARS / ROW_CHARS);
+  private static List<Table.Row> nextBatch(Table.Cursor rows) throws IOException {
+    List<Table.Row> batch = new ArrayList<>(BATCH_CHARS / ROW_CHARS);
     int chars = 0;
-    for (Table.Row row; chars < BLOCK_CHARS && (row = rows.next()) != null; ) {
-      block.add(row);
+    for (Table.Row row; chars < BATCH_CHARS && (row = rows.next()) != null; ) {
+      batch.add(row);
       chars += ROW_CHARS + row.line().text().length();
     }
-    return block;
+    return batch;
   }
 
   private void addToSort(List<RowReader.Outcome> outcomes) throws IOException {

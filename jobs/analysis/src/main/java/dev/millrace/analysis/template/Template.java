@@ -138,14 +138,16 @@ public record Template(
 
   /// The column that has this name or alias.
   public Optional<Column> findByNameOrAlias(String nameInFile) {
-    String folded = Column.normalizeName(nameInFile);
+    String normalized = Column.normalizeName(nameInFile);
     return columns.stream()
-        .filter(column -> Column.normalizeName(column.name()).equals(folded))
+        .filter(column -> Column.normalizeName(column.name()).equals(normalized))
         .findFirst()
         .or(() ->
             columns.stream()
                 .filter(column ->
-                    column.aliases().stream().map(Column::normalizeName).anyMatch(folded::equals))
+                    column.aliases().stream()
+                        .map(Column::normalizeName)
+                        .anyMatch(normalized::equals))
                 .findFirst());
   }
 

@@ -60,14 +60,14 @@ final class CombinedSigns {
   private long stepMicros;
 
   /// The number of rows processed for the current person.
-  private int moments;
+  private int rowCount;
 
   /// The index in `TRIGGERS` of the most severe trigger reached so far, or -1 if none has been
   /// reached.
   private int worstTrigger = -1;
 
   private long worstFromMicros;
-  private long worstMicros;
+  private long worstDurationMicros;
   private List<String> worstSigns = List.of();
 
   CombinedSigns(List<Column> columns, SignTables tables) {
@@ -114,7 +114,7 @@ final class CombinedSigns {
   /// Advances to the time of the next row. The previous values are assumed to have lasted until
   /// then, but for at most three times the previous step, so that a gap doesn't count.
   void advanceTo(long micros) {
-    long step = moments++ == 0 ? 0 : Math.max(0, micros - lastMicros);
+    long step = rowCount++ == 0 ? 0 : Math.max(0, micros - lastMicros);
     // There is nothing to update unless the lowest trigger may be reached, or a period is still
     // open and may have to be ended.
     if (total >= TRIGGERS.getFirst().points || triggerDurationMicros[0] > 0) {
@@ -183,7 +183,8 @@ final class CombinedSigns {
       triggerDurationMicros[i] =
           score >= TRIGGERS.get(i).points ? triggerDurationMicros[i] + micros : 0;
       if (triggerDurationMicros[i] >= TRIGGERS.get(i).micros
-          && (i > worstTrigger || (i == worstTrigger && triggerDurationMicros[i] > worstMicros))) {
+          && (i > worstTrigger
+              || (i == worstTrigger && triggerDurationMicros[i] > worstDurationMicros))) {
         // List the contributing signs when a period first becomes the worst, not as it grows.
         if (i != worstTrigger || triggerStartMicros[i] != worstFromMicros) {
           worstSigns =
@@ -195,7 +196,7 @@ final class CombinedSigns {
         }
         worstTrigger = i;
         worstFromMicros = triggerStartMicros[i];
-        worstMicros = triggerDurationMicros[i];
+        worstDurationMicros = triggerDurationMicros[i];
       }
     }
   }
@@ -236,11 +237,11 @@ final class CombinedSigns {
                     TRIGGERS.get(worstTrigger).points,
                     worstSigns,
                     timeline.stretch(
-                        worstFromMicros, worstFromMicros + worstMicros, lastMicros + 1)));
+                        worstFromMicros, worstFromMicros + worstDurationMicros, lastMicros + 1)));
     Arrays.fill(points, 0);
     Arrays.fill(triggerDurationMicros, 0);
     total = 0;
-    moments = 0;
+    rowCount = 0;
     stepMicros = 0;
     worstTrigger = -1;
     return found;

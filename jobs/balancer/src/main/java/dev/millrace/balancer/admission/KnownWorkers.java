@@ -107,10 +107,10 @@ final class KnownWorkers implements Workers.Listener {
   /// Returns the workers that accept new tasks, ordered by node id. Workers that are suspected to
   /// have failed come last.
   synchronized List<KnownWorker> all() {
-    Set<NodeId> silent = Set.copyOf(suspects);
+    Set<NodeId> suspectNodes = Set.copyOf(suspects);
     return workers.values().stream()
         .filter(knownWorker -> knownWorker.offer().maxStartedTasks() > 0)
-        .sorted(Comparator.comparing(knownWorker -> silent.contains(knownWorker.node())))
+        .sorted(Comparator.comparing(knownWorker -> suspectNodes.contains(knownWorker.node())))
         .toList();
   }
 

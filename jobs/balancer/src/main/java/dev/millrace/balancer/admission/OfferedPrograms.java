@@ -83,7 +83,9 @@ public final class OfferedPrograms implements AutoCloseable {
     return switch (program) {
       case Program.Executable _ ->
           new Prepared(
-              plan(program, options), localPrograms.digest(program), notLimited(program, options));
+              plan(program, options),
+              localPrograms.digest(program),
+              findUnenforcedLimits(program, options));
       case Program.Instruction instruction ->
           isBuiltIn(instruction.name())
               ? prepareBuiltIn(instruction, options)
@@ -127,7 +129,7 @@ public final class OfferedPrograms implements AutoCloseable {
       throw versions.balancerDiffersError();
     }
 
-    return new Prepared(plan(program, options), digest, notLimited(program, options));
+    return new Prepared(plan(program, options), digest, findUnenforcedLimits(program, options));
   }
 
   private Prepared prepareFromWorker(
@@ -197,7 +199,7 @@ public final class OfferedPrograms implements AutoCloseable {
 
   /// Returns the resources whose limits can't be enforced by at least one worker that may run the
   /// job.
-  private List<String> notLimited(Program program, JobOptions options) {
+  private List<String> findUnenforcedLimits(Program program, JobOptions options) {
     return options.sandbox().stream()
         .flatMap(chosen ->
             knownWorkers.sandboxes().stream().filter(one -> chosen.permits(one.level(), program)))

@@ -345,17 +345,17 @@ public final class PieceCutter {
   /// boundary, or a run, chunk or frame boundary.
   private long choosePieceEnd(long at, long targetBytes) {
     long total = layout.totalBytes();
-    long packed = packedEnd(at);
+    long packingLimit = packedEnd(at);
     // Go to the end of the input if the rest fits into one piece, and a piece of the target size
     // would leave less than half a minimum piece behind.
-    if (packed == total
+    if (packingLimit == total
         && total - at <= maxPieceBytes
         && total - at - targetBytes < minPieceBytes / 2) {
       return finalPieceEnd(at, targetBytes);
     }
     long end = Math.min(total, at + targetBytes);
-    if (packed <= end) {
-      return packed;
+    if (packingLimit <= end) {
+      return packingLimit;
     }
     int input = layout.inputAt(at);
     while (layout.start(input) + layout.sizeBytes(input) < end) {

@@ -84,7 +84,7 @@ public final class StageRun {
   private final Deque<Pace> paces = new ArrayDeque<>();
 
   /// The pace that the program had in earlier jobs, if it is known.
-  private Optional<Pace> expected = Optional.empty();
+  private Optional<Pace> earlierJobsPace = Optional.empty();
 
   /// The sum of `paces`.
   private Pace paceSum = new Pace(0, 0);
@@ -333,13 +333,13 @@ public final class StageRun {
   /// the first of them. Only these pieces can be replaced by `recut`.
   Optional<Piece> firstUnstartedPiece() {
     Optional<Piece> first = Optional.empty();
-    int expected = results.length - 1;
+    int expectedTask = results.length - 1;
     for (Piece piece : waiting.descendingMap().values()) {
-      if (piece.task() != expected || history.containsKey(piece.task())) {
+      if (piece.task() != expectedTask || history.containsKey(piece.task())) {
         break;
       }
       first = Optional.of(piece);
-      expected--;
+      expectedTask--;
     }
     return first;
   }
@@ -395,7 +395,7 @@ public final class StageRun {
 
   /// Sets the pace that earlier jobs had.
   void expect(Pace pace) {
-    expected = Optional.of(pace);
+    earlierJobsPace = Optional.of(pace);
   }
 
   /// Adds a finished task's speed to the sliding window of the last `PACE_SAMPLES` samples.
@@ -423,7 +423,7 @@ public final class StageRun {
 
   /// How long a piece takes at the mean pace.
   public long expectedNanos(Piece piece) {
-    return (hasMeasuredPace() ? Optional.of(paceSum) : expected)
+    return (hasMeasuredPace() ? Optional.of(paceSum) : earlierJobsPace)
         .map(pace -> pace.nanosFor(piece.lengthBytes()))
         .orElse(DEFAULT_PIECE_NANOS);
   }
@@ -443,7 +443,7 @@ public final class StageRun {
   /// tasks can never give more than two. If the speed is known from earlier jobs, that one sample
   /// is enough.
   int expectedPaceSamples() {
-    return expected.isPresent() ? 1 : results.length;
+    return earlierJobsPace.isPresent() ? 1 : results.length;
   }
 
   /// Returns the speed samples for estimating the remaining time. They come from the most recently
@@ -452,7 +452,7 @@ public final class StageRun {
   List<Pace> paces(long now) {
     List<Pace> all = new ArrayList<>(paces);
     if (all.size() < PACE_SAMPLES) {
-      expected.ifPresent(all::add);
+      earlierJobsPace.ifPresent(all::add);
     }
     for (Running task : running.values()) {
       long elapsed = now - task.startedNanos;

@@ -225,7 +225,7 @@ final class LiveJob {
     if (run.reducing()) {
       return reductionOrder(attempt, task);
     }
-    boolean first = task.stage() == 0;
+    boolean inStageZero = task.stage() == 0;
     // Even after the final stage has begun, the job can go back to an earlier stage to recompute
     // lost outputs. Such tasks write intermediate output.
     boolean writesJobResult = isFinalStage && !run.redoingStage();
@@ -238,11 +238,12 @@ final class LiveJob {
         run.stage().currentTry(piece.task()),
         piece.offset(),
         piece.lengthBytes(),
-        first ? parts(piece) : List.of(),
+        inStageZero ? parts(piece) : List.of(),
         writesJobResult
             ? ResultAssembler.resultWriteSpec(job, piece.task(), false)
             : ResultAssembler.stageWriteSpec(job, task),
-        TaskOutputLimit.of(admitted.spec(), first ? piece.lengthBytes() : layout.totalBytes()),
+        TaskOutputLimit.of(
+            admitted.spec(), inStageZero ? piece.lengthBytes() : layout.totalBytes()),
         writesJobResult && piece.task() == run.stage().tasks() - 1,
         Optional.empty(),
         Bytes.EMPTY);

@@ -112,8 +112,8 @@ final class CountedLines implements LineSink {
   static LinePrefix keyStart(LinePrefix line, byte separator, boolean allSeparated) {
     byte[] text = text(line);
     int end = 0;
-    int lowest = allSeparated ? 0 : separator;
-    while (text[end] != separator && Byte.toUnsignedInt(text[end]) > lowest) {
+    int stopAtOrBelow = allSeparated ? 0 : separator;
+    while (text[end] != separator && Byte.toUnsignedInt(text[end]) > stopAtOrBelow) {
       end++;
     }
     text[end] = '\n';

@@ -133,9 +133,9 @@ record MergeStage(LineOrder order, SortLimits limits, SortMemory memory, List<Gr
       RunWriter writer =
           new RunWriter(
               output, context.buffer(), order, last ? Long.MAX_VALUE : limits.sampleBytes(size));
-      int lastLine = new RunMerge(order, bytes, readers(sources, bytes)).writeTo(writer);
+      int lastLineOffset = new RunMerge(order, bytes, readers(sources, bytes)).writeTo(writer);
       context.addToCounter("lines", writer.lines());
-      return writer.finish(groupIndex, bytes, lastLine);
+      return writer.finish(groupIndex, bytes, lastLineOffset);
     }
 
     /// The part of a run that this task merges.

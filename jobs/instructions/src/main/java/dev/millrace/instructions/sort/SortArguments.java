@@ -114,12 +114,12 @@ final class SortArguments {
   LineOrder order() {
     List<Directed> order = new ArrayList<>();
     for (KeyText.Typed key : keys) {
-      order.add(key(key, key.options().isEmpty() ? globalOptions : key.options()));
+      order.add(directedKey(key, key.options().isEmpty() ? globalOptions : key.options()));
     }
     // Without -k, options such as -n apply to the whole line as the only key.
     if (order.isEmpty() && !globalOptions.comparesUnchangedText()) {
       KeyText.Typed line = new KeyText.Typed(0, 0, KeyRange.LINE_END, 0, globalOptions);
-      order.add(key(line, globalOptions));
+      order.add(directedKey(line, globalOptions));
     }
     boolean keyed = !order.isEmpty();
     if (!keyed || !(stable || unique)) {
@@ -131,15 +131,15 @@ final class SortArguments {
     return new LineOrder(ends, order, ties);
   }
 
-  private Directed key(KeyText.Typed key, KeyOptions options) {
+  private Directed directedKey(KeyText.Typed key, KeyOptions options) {
     if (!options.conflictingLetters().isEmpty()) {
       throw SortInstruction.INFO.invalid(
           "options '-" + options.conflictingLetters() + "'", "they can't be combined");
     }
-    return new Directed(key(key.range(separator, options), options), options.descending());
+    return new Directed(sortKey(key.range(separator, options), options), options.descending());
   }
 
-  private SortKey key(KeyRange range, KeyOptions options) {
+  private SortKey sortKey(KeyRange range, KeyOptions options) {
     boolean fold = options.has('f');
     if (options.has('n')) {
       return new NumberKey(ends, range);

@@ -44,13 +44,13 @@ final class ColumnSurvey {
   private long firstTextLine;
   private String nullMarker = "";
   private boolean hasNoEmptyCells = true;
-  private boolean isoDates = true;
-  private boolean shortYears;
+  private boolean allDatesAreIso = true;
+  private boolean hasTwoDigitYears;
   private boolean firstTextHasUnit;
   private boolean hasAmPmTimes;
-  private boolean numbersAsTexts;
-  private boolean formulas;
-  private boolean singleQuotes;
+  private boolean hasNumbersStoredAsText;
+  private boolean hasFormulas;
+  private boolean hasSingleQuotes;
 
   /// The first line whose cell is *padded*, which means surrounded by spaces or single quotes. It
   /// is 0 if there is none.
@@ -74,7 +74,7 @@ final class ColumnSurvey {
       boolean padded = cell.length() < written.length();
       firstPaddedLine = padded && firstPaddedLine == 0 ? line : firstPaddedLine;
       allPadded &= padded;
-      singleQuotes |= padded && written.strip().startsWith("'");
+      hasSingleQuotes |= padded && written.strip().startsWith("'");
       width = width == 0 || width == written.length() ? written.length() : -1;
     }
     if (cell.isEmpty()) {
@@ -85,7 +85,7 @@ final class ColumnSurvey {
       CellType found = typeOf(line, cell);
       type = type.commonType(found);
       // A formula begins with `=`, and has a cell reference such as `B2` or a call such as `SUM(`.
-      formulas |= file.isWorkbook() && cell.matches("(?s)=.*[A-Z]\\$?[\\d(].*");
+      hasFormulas |= file.isWorkbook() && cell.matches("(?s)=.*[A-Z]\\$?[\\d(].*");
       if (found != CellType.VARCHAR) {
         typedCellCount++;
       } else if (textCellCount++ == 0) {
@@ -101,7 +101,7 @@ final class ColumnSurvey {
       return common;
     }
     if (numbers.add(line, cell)) {
-      numbersAsTexts |= file.isWorkbook() && NUMBER_AS_TEXT.matcher(cell).matches();
+      hasNumbersStoredAsText |= file.isWorkbook() && NUMBER_AS_TEXT.matcher(cell).matches();
       return CellType.BIGINT;
     }
     if (Cells.isBoolean(cell)) {
@@ -120,8 +120,8 @@ final class ColumnSurvey {
       return CellType.VARCHAR;
     }
     order.add(line, cell, date);
-    isoDates = isoDates && Cells.isIso(cell);
-    shortYears |= Collections.max(date.numbers()) < 100;
+    allDatesAreIso = allDatesAreIso && Cells.isIso(cell);
+    hasTwoDigitYears |= Collections.max(date.numbers()) < 100;
     return !date.timed()
         ? CellType.DATE
         : date.offset().isPresent() ? CellType.TIMESTAMPTZ : CellType.TIMESTAMP;
@@ -167,7 +167,7 @@ final class ColumnSurvey {
           "read as text, because "
               + (textCellCount > 0 ? "of line " + firstTextLine : "its values have several types"));
     }
-    if (formulas) {
+    if (hasFormulas) {
       notes.add(
           "its formulas have no computed values, and are read as text: open the workbook in a spreadsheet program, recalculate it and save it");
     }
@@ -190,7 +190,7 @@ final class ColumnSurvey {
       return textFormat(numbers.reasonToKeepAsText().get());
     }
     if (file.isWorkbook()
-        && (numbersAsTexts || numbers.hasGroups('.') || !numbers.type('.').numeric())) {
+        && (hasNumbersStoredAsText || numbers.hasGroups('.') || !numbers.type('.').numeric())) {
       return textFormat("the workbook mixes text and numbers in this column");
     }
     Optional<Character> mark =
@@ -251,8 +251,8 @@ final class ColumnSurvey {
     String note =
         "dates are read "
             + chosen.word()
-            + (shortYears ? ", and years of two digits as 1969 to 2068" : "");
-    return format(type, '.', chosen, isoDates, isoDates ? List.of() : List.of(note));
+            + (hasTwoDigitYears ? ", and years of two digits as 1969 to 2068" : "");
+    return format(type, '.', chosen, allDatesAreIso, allDatesAreIso ? List.of() : List.of(note));
   }
 
   private ColumnFormat textFormat(String why) {
@@ -275,7 +275,7 @@ final class ColumnSurvey {
     List<String> notes = new ArrayList<>(typeNotes);
     boolean text = found == CellType.VARCHAR;
     boolean trimmed = firstPaddedLine > 0 && (!text || allPadded || width > 0);
-    if (trimmed && (text || singleQuotes)) {
+    if (trimmed && (text || hasSingleQuotes)) {
       notes.add("spaces and single quotes around the cells are removed");
     } else if (text && firstPaddedLine > 0) {
       notes.add(

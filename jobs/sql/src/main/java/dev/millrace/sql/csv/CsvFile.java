@@ -79,18 +79,18 @@ final class CsvFile {
     if (start.opener().guessesEncoding()) {
       noteEncoding(head);
     }
-    CsvHeader names = CsvHeader.find(this, start);
+    CsvHeader found = CsvHeader.find(this, start);
     header =
-        names
+        found
             .unitsRow(head)
             .filter(this::skipsUnits)
-            .map(units -> new CsvHeader(names.written(), names.names(), units.number()))
-            .orElse(names);
+            .map(units -> new CsvHeader(found.written(), found.names(), units.number()))
+            .orElse(found);
     firstRowIsOneLine = head.getFirst().number() == 1 && lines(head.getFirst()) == 1;
     if (header.written().isEmpty()) {
       notes.add("it has no header");
-    } else if (head.getFirst().number() < names.lastLine()) {
-      notes.add("the header is line " + names.lastLine() + ", and the lines above it are left out");
+    } else if (head.getFirst().number() < found.lastLine()) {
+      notes.add("the header is line " + found.lastLine() + ", and the lines above it are left out");
     }
   }
 

@@ -48,8 +48,8 @@ final class NumberSurvey {
 
   private boolean hasGroupsIfPointIsMark;
   private boolean hasGroupsIfCommaIsMark;
-  private boolean plus;
-  private boolean minus;
+  private boolean anyPlusSign;
+  private boolean anyMinusSign;
   private boolean infinite;
   private boolean longIntegers;
   private boolean onlyIpAddresses = true;
@@ -90,8 +90,8 @@ final class NumberSurvey {
         pointType == CellType.BIGINT ? point : commaType == CellType.BIGINT ? comma : null;
     longIntegers |= integer != null && !Cells.fitsDouble(integer);
     infinite |= Cells.isInfinite(cell);
-    plus |= cell.charAt(0) == '+';
-    minus |= cell.charAt(0) == '-' || cell.charAt(0) == '−';
+    anyPlusSign |= cell.charAt(0) == '+';
+    anyMinusSign |= cell.charAt(0) == '-' || cell.charAt(0) == '−';
     onlyIpAddresses = onlyIpAddresses && cell.matches("\\d+(?:\\.\\d+){3}");
     // A list of ticked options is one digit, or two in ascending order: `1,3`, but not `3,1`.
     onlyLists =
@@ -113,7 +113,7 @@ final class NumberSurvey {
     if (typeIfPointIsMark == CellType.DOUBLE || typeIfCommaIsMark == CellType.DOUBLE) {
       return Optional.empty();
     }
-    if (plus && !minus) {
+    if (anyPlusSign && !anyMinusSign) {
       return Optional.of("a + may belong to a code");
     }
     return onlyIpAddresses || digitGroupCount > 0
@@ -180,8 +180,8 @@ final class NumberSurvey {
     // The comma is therefore accepted as the decimal mark only in a semicolon-separated file. Even
     // there, the user is asked if the other columns look like lists and this column has a
     // three-digit integer: next to `521`, the comma in `2,722` more likely groups thousands.
-    boolean weak = others.inFileMayBeLists() && hasThreeDigitInteger;
-    return separator.equals(";") && !weak ? Optional.of(',') : Optional.empty();
+    boolean evidenceIsWeak = others.inFileMayBeLists() && hasThreeDigitInteger;
+    return separator.equals(";") && !evidenceIsWeak ? Optional.of(',') : Optional.empty();
   }
 
   /// Explains to the user why [#mark] could not decide.
@@ -215,7 +215,7 @@ final class NumberSurvey {
   }
 
   boolean hasPlus() {
-    return plus;
+    return anyPlusSign;
   }
 
   boolean hasCommas() {

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 final class QueryInputs {
   private final Map<String, Input> byLabel = new TreeMap<>();
   private final Map<String, String> heads = new ConcurrentHashMap<>();
-  private final AtomicLong readBytes = new AtomicLong();
+  private final AtomicLong totalReadBytes = new AtomicLong();
   private final PieceInput piece;
   private final Runnable cancellationCheck;
 
@@ -136,7 +136,7 @@ final class QueryInputs {
   private final class Input implements StoredFile, Source {
     private final String label;
     private final StoredFile file;
-    private final AtomicLong counted = new AtomicLong();
+    private final AtomicLong bytesReadSoFar = new AtomicLong();
 
     Input(String label, StoredFile file) {
       this.label = label;
@@ -158,7 +158,8 @@ final class QueryInputs {
       file.transferTo(offset, length, sink);
       // A file may be read several times. Count only the bytes that keep its total within its size.
       piece.progress(
-          readBytes.addAndGet(Math.clamp(sizeBytes() - counted.getAndAdd(length), 0, length)));
+          totalReadBytes.addAndGet(
+              Math.clamp(sizeBytes() - bytesReadSoFar.getAndAdd(length), 0, length)));
     }
 
     @Override

@@ -121,19 +121,20 @@ record TableFiles(StoredName name, Answers answers, Consumer<String> notes) {
   ///
   /// @param columns the column names of each file, keyed by its label (its name in the query)
   void requireSimilarColumns(Map<String, ? extends Collection<String>> columns) {
-    Map<String, Set<String>> keys = new LinkedHashMap<>();
+    Map<String, Set<String>> columnSets = new LinkedHashMap<>();
     columns.forEach((label, names) ->
-        keys.put(label, names.stream().map(it -> it.toLowerCase(Locale.ROOT)).collect(toSet())));
-    keys.values().removeIf(Set::isEmpty);
+        columnSets.put(
+            label, names.stream().map(it -> it.toLowerCase(Locale.ROOT)).collect(toSet())));
+    columnSets.values().removeIf(Set::isEmpty);
     Map<Set<String>, Long> counts =
-        keys.values().stream().collect(groupingBy(it -> it, counting()));
-    keys.entrySet().stream()
+        columnSets.values().stream().collect(groupingBy(it -> it, counting()));
+    columnSets.entrySet().stream()
         .max(
             Comparator.comparing(
                     (Map.Entry<String, Set<String>> it) -> counts.getOrDefault(it.getValue(), 0L))
                 .thenComparingInt(it -> it.getValue().size()))
         .ifPresent(mostCommon ->
-            keys.forEach((label, names) -> {
+            columnSets.forEach((label, names) -> {
               long common = names.stream().filter(mostCommon.getValue()::contains).count();
               if (common * 2 <= Math.min(names.size(), mostCommon.getValue().size())
                   && !isAnswered(label, "keep")) {

@@ -95,15 +95,15 @@ final class TableViews {
           engine.describe("(" + rows + ")").stream()
               .map(column -> column.name().toLowerCase(Locale.ROOT))
               .collect(toSet());
-      var cells = new StringJoiner(", ").add("* EXCLUDE (" + quoted + ")");
+      var selectList = new StringJoiner(", ").add("* EXCLUDE (" + quoted + ")");
       folders
           .selectItems(quoted, taken, note -> tableNotes.add(name.text() + ": " + note))
-          .forEach(cells::add);
+          .forEach(selectList::add);
       if (wantsFilename && !taken.contains("filename")) {
         withFilename.add(name.text());
-        cells.add(label(name, quoted) + " AS filename");
+        selectList.add(label(name, quoted) + " AS filename");
       }
-      rows = "SELECT " + cells + " FROM (" + rows + ")";
+      rows = "SELECT " + selectList + " FROM (" + rows + ")";
     }
     String view = SqlQuotes.identifier(name.text());
     engine.execute("CREATE VIEW " + view + " AS " + rows);

@@ -124,9 +124,9 @@ public final class InputBytes {
     if (isBuffered(position)) {
       return true;
     }
-    long frame = position - position % Limits.FRAME_BYTES;
-    if (frame != start) {
-      start = frame;
+    long frameStart = position - position % Limits.FRAME_BYTES;
+    if (frameStart != start) {
+      start = frameStart;
       filled = 0;
     }
     while (!isBuffered(position)) {

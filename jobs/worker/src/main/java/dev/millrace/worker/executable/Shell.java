@@ -64,7 +64,7 @@ final class Shell {
 
   private static final int NOT_FOUND_STATUS = 127;
 
-  private static final double MILLI = 1000;
+  private static final double MILLI_PER_CORE = 1000;
 
   private static final String THREADS = "OMP_NUM_THREADS";
 
@@ -163,11 +163,11 @@ final class Shell {
       Consumer<String> beginFile,
       OutputStream output,
       TaskContext context) {
-    FolderFiles files = new FolderFiles(describeRun(input), beginFile, output);
+    FolderFiles outputFiles = new FolderFiles(describeRun(input), beginFile, output);
     Map<String, String> environment = environment(input);
     environment.put("MILLRACE_PIECE", Integer.toString(context.task()));
-    run(command, environment, describeRun(input), feed, files, context);
-    files.requireComplete();
+    run(command, environment, describeRun(input), feed, outputFiles, context);
+    outputFiles.requireComplete();
   }
 
   /// Handles a command that may use the machine's shared temporary folders, such as `/tmp`. These
@@ -324,7 +324,7 @@ final class Shell {
     String count =
         userThreadCount.matches("[1-9]\\d{0,3}")
             ? userThreadCount
-            : Integer.toString((int) Math.ceil(options.limits().milliCores() / MILLI));
+            : Integer.toString((int) Math.ceil(options.limits().milliCores() / MILLI_PER_CORE));
     THREAD_COUNTS.forEach(name -> environment.putIfAbsent(name, count));
   }
 
@@ -341,7 +341,7 @@ final class Shell {
     return new SandboxLimits(
         limits.memoryBytes(),
         limits.processes() + 1, // for the script around the command
-        limits.milliCores() / MILLI,
+        limits.milliCores() / MILLI_PER_CORE,
         limits.scratchBytes(),
         limits.timeMillis());
   }

@@ -112,8 +112,8 @@ public final class WaitingProcesses implements AutoCloseable {
       Optional<EmptyInputs> inputs =
           shape.hasInputs() ? views.prepareEmptyInputs() : Optional.empty();
       if (inputs.isPresent() == shape.hasInputs()) {
-        RunFiles shown = inputs.map(EmptyInputs::files).orElseGet(RunFiles::new);
-        add(shape, StartedProcess.start(sandbox, shape.process(), false, shown), inputs)
+        RunFiles inputFiles = inputs.map(EmptyInputs::files).orElseGet(RunFiles::new);
+        add(shape, StartedProcess.start(sandbox, shape.process(), false, inputFiles), inputs)
             .ifPresent(oldest -> oldest.started().close());
       }
     } catch (RuntimeException e) {

@@ -130,15 +130,15 @@ final class PluginInvocation<T> {
   ///
   /// @throws MillraceException as for [#runOnTaskThread]
   T runWithTimeout(Body<T> body) {
-    long most = plugin.timeouts().responseNanos();
+    long limitNanos = plugin.timeouts().responseNanos();
     long[] waited = {0};
     try {
       return runOnPluginThread(
           body,
           () -> {
             waited[0] += POLL_NANOS;
-            if (waited[0] > most) {
-              throw failure("no answer in " + most / 1_000_000L + " ms");
+            if (waited[0] > limitNanos) {
+              throw failure("no answer in " + limitNanos / 1_000_000L + " ms");
             }
           });
     } catch (IOException e) {

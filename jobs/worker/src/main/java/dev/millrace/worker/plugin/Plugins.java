@@ -41,7 +41,7 @@ public final class Plugins implements AutoCloseable {
   private final Map<String, String> owners = new HashMap<>();
 
   /// For each instruction of a plug-in, the digest of its jar.
-  private final Map<String, String> versions = new TreeMap<>();
+  private final Map<String, String> jarDigestsByInstruction = new TreeMap<>();
 
   private final List<SkippedPlugin> skipped = new ArrayList<>();
 
@@ -130,7 +130,7 @@ public final class Plugins implements AutoCloseable {
             name);
       }
       owners.put(name, "one of plug-in " + jar.name());
-      versions.put(name, HexFormat.of().toHexDigits(jar.version()));
+      jarDigestsByInstruction.put(name, HexFormat.of().toHexDigits(jar.version()));
     }
     LOG.info(
         "event=plugin-loaded plugin={} instructions={}",
@@ -150,7 +150,7 @@ public final class Plugins implements AutoCloseable {
 
   /// Returns, for each instruction of these plug-ins, a digest of its jar.
   public Map<String, String> jarDigests() {
-    return new TreeMap<>(versions);
+    return new TreeMap<>(jarDigestsByInstruction);
   }
 
   /// Closes the jars. Their instructions must not be called afterwards.

@@ -128,7 +128,7 @@ final class SliceQueue {
   private int running;
   private int late;
   private long arrivals;
-  private long turns;
+  private long grantCount;
 
   SliceQueue(int slots, long now) {
     Check.that(slots > 0, "%d slots", slots);
@@ -167,7 +167,7 @@ final class SliceQueue {
       next.askedToYield = false;
       next.quantumStartNanos = now;
       next.nextCheckNanos = next.quantumEndNanos();
-      next.usage.lastGrantNumber = ++turns;
+      next.usage.lastGrantNumber = ++grantCount;
       granted.add(next);
     }
     return granted;
@@ -295,12 +295,12 @@ final class SliceQueue {
   }
 
   private long nextCheckTime(Entry entry, long now) {
-    boolean askedToYield = entry.askedToYield;
+    boolean alreadyAsked = entry.askedToYield;
     entry.askedToYield = mustYield(entry, now);
     if (entry.askedToYield) {
       // The check is due now. If the pipeline had already been asked, keep the earlier due time,
       // because `revokeLate` measures from it how late the pipeline is.
-      return askedToYield && entry.nextCheckNanos - now < 0 ? entry.nextCheckNanos : now;
+      return alreadyAsked && entry.nextCheckNanos - now < 0 ? entry.nextCheckNanos : now;
     }
     long left = entry.quantumEndNanos() - now;
     boolean urgentWaiter =

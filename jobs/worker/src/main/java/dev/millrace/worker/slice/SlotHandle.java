@@ -112,16 +112,16 @@ public final class SlotHandle {
   }
 
   private void giveWay() {
-    ExternalWork other = externalWork;
-    if (other == null) {
+    ExternalWork work = externalWork;
+    if (work == null) {
       waitedNanos += gate.yieldSlot(this);
       return;
     }
-    other.suspend();
+    work.suspend();
     try {
       waitedNanos += gate.yieldSlot(this);
     } finally {
-      other.resume();
+      work.resume();
     }
   }
 
@@ -217,12 +217,12 @@ public final class SlotHandle {
   }
 
   private long takeExternalCpuNanos() {
-    ExternalWork other = externalWork;
-    if (other == null) {
+    ExternalWork work = externalWork;
+    if (work == null) {
       return 0;
     }
     long before = lastExternalCpuNanos;
-    lastExternalCpuNanos = Math.max(before, other.cpuNanos());
+    lastExternalCpuNanos = Math.max(before, work.cpuNanos());
     return lastExternalCpuNanos - before;
   }
 }

@@ -189,9 +189,9 @@ final class Snapshot implements AutoCloseable {
     @GuardedBy("this")
     private void readPage() {
       ListPage page = list(next.orElseThrow());
-      int skipped = request.prefix().length();
+      int nameStart = request.prefix().length();
       for (Listed listed : page.entries()) {
-        String name = listed.key().value().substring(skipped);
+        String name = listed.key().value().substring(nameStart);
         if (listed.folderMarker()) {
           marker = Optional.of(listed);
         } else if (BucketTree.isFileName(name)) {
@@ -199,7 +199,7 @@ final class Snapshot implements AutoCloseable {
         }
       }
       for (String prefix : page.commonPrefixes()) {
-        String name = prefix.substring(skipped, prefix.length() - 1);
+        String name = prefix.substring(nameStart, prefix.length() - 1);
         if (BucketTree.isFileName(name)) {
           children.put(name, new Folder(request.bucket(), prefix));
         }

@@ -472,7 +472,7 @@ public final class FileRestore {
     List<StoredVersion> written = new ArrayList<>();
     // `read` copies a version's data, and returns the action that commits it. Each commit requires
     // the destination to have the previous version's ETag, so a concurrent change makes it fail.
-    Function<StoredVersion, Runnable> read =
+    Function<StoredVersion, Runnable> copyData =
         version ->
             writer.write(
                 version,
@@ -483,11 +483,11 @@ public final class FileRestore {
       runOrReportFailure(
           version,
           () -> {
-            read.apply(version).run();
+            copyData.apply(version).run();
             written.add(version);
           });
     }
-    Runnable commit = read.apply(versions.getLast());
+    Runnable commit = copyData.apply(versions.getLast());
     written.add(versions.getLast());
     commits.acquireUninterruptibly();
     Thread.ofVirtual()

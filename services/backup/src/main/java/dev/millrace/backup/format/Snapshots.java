@@ -120,13 +120,13 @@ public final class Snapshots {
       failures.add(String.valueOf(repository.unreadable(DamageNote.FILE).getMessage()));
     }
     // The number of missing parts in each damaged snapshot, by id.
-    Map<String, Long> absent = note.orElse(DamageNote.EMPTY).snapshots();
+    Map<String, Long> missingParts = note.orElse(DamageNote.EMPTY).snapshots();
     for (String id : ids()) {
       find(id)
           .ifPresentOrElse(
               it ->
                   snapshots.add(
-                      it.summary(repository.target().address(), absent.getOrDefault(id, 0L))),
+                      it.summary(repository.target().address(), missingParts.getOrDefault(id, 0L))),
               () -> failures.add(String.valueOf(unreadable(id).getMessage())));
     }
     return new SnapshotList(snapshots, failures);

@@ -118,16 +118,16 @@ public final class Verification {
       List<SnapshotState> states = inspection.markNeeded(ids);
       knownSnapshots.recordStates(states);
       List<String> failures = new ArrayList<>(missing.stream().toList());
-      List<SnapshotState> lacking =
+      List<SnapshotState> incomplete =
           states.reversed().stream().filter(it -> it.absentParts() > 0).toList();
       if (!onlyNew || !inspection.newDamage().isEmpty()) {
         repository.damage().keySet().stream()
             .limit(ProblemMessages.MAX_LISTED)
             .forEach(file -> failures.add(ProblemMessages.damagedFile(repository, file)));
-        lacking.stream()
+        incomplete.stream()
             .limit(ProblemMessages.MAX_LISTED)
             .forEach(it -> failures.add(ProblemMessages.damaged(repository, it)));
-        failures.addAll(DamagedFiles.of(inspection.index(), lacking, progress));
+        failures.addAll(DamagedFiles.of(inspection.index(), incomplete, progress));
       }
       inspection.writeDamageNote(states).ifPresent(failures::add);
       return new BackupReport(

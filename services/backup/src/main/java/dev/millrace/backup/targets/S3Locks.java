@@ -128,7 +128,7 @@ record S3Locks(S3Folder folder, Clock clock) {
         new Retention(
             period.mode(),
             Math.ceilDiv(clock.currentMillis() + periodMillis, stepMillis) * stepMillis);
-    Bytes expiryContent = note(wanted.untilMillis());
+    Bytes expiryContent = formatExpiry(wanted.untilMillis());
     Optional<ListedVersion> expiryFile = folder.find(EXPIRY_FILE);
     boolean expiryUnchanged =
         expiryFile.isPresent()
@@ -162,7 +162,7 @@ record S3Locks(S3Folder folder, Clock clock) {
   }
 
   /// Returns the content of `EXPIRY_FILE`.
-  private static Bytes note(long untilMillis) {
+  private static Bytes formatExpiry(long untilMillis) {
     return Bytes.copyOf((XmlWriter.time(untilMillis) + "\n").getBytes(UTF_8));
   }
 
@@ -170,7 +170,8 @@ record S3Locks(S3Folder folder, Clock clock) {
   /// If that wasn't recorded, returns the snapshot's own time.
   long endOfRun(long snapshotMillis) {
     return folder.history(EXPIRY_FILE).stream()
-        .filter(it -> it.sizeBytes() == note(0).length() && it.modifiedMillis() >= snapshotMillis)
+        .filter(it ->
+            it.sizeBytes() == formatExpiry(0).length() && it.modifiedMillis() >= snapshotMillis)
         .mapToLong(ListedVersion::modifiedMillis)
         .min()
         .orElse(snapshotMillis);

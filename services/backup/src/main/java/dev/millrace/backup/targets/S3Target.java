@@ -201,7 +201,7 @@ final class S3Target implements BackupTarget {
     }
     try (InputStream body = reply.body()) {
       Matcher range = RANGE.matcher(reply.header("content-range"));
-      String whole = reply.header("content-length");
+      String contentLength = reply.header("content-length");
       boolean isPartial = range.matches();
       // A partial response (`Content-Range: bytes FIRST-LAST/SIZE`) must start at `offset`. A
       // server may instead ignore the range and send the whole file. That response must have no
@@ -210,13 +210,14 @@ final class S3Target implements BackupTarget {
           ? Long.parseLong(range.group(1)) != offset
           : !reply.header("content-range").isEmpty()
               || reply.header("etag").isEmpty()
-              || !whole.matches("\\d{1,18}")) {
+              || !contentLength.matches("\\d{1,18}")) {
         throw failure(
             ErrorCode.BAD_INPUT,
             "its response is not the part of a file that was asked for: check the URL, and any proxy in front of the server");
       }
       int expected =
-          Math.clamp(Long.parseLong(isPartial ? range.group(2) : whole) - offset, 0, length);
+          Math.clamp(
+              Long.parseLong(isPartial ? range.group(2) : contentLength) - offset, 0, length);
       if (expected > 0 && !isPartial) {
         body.skipNBytes(offset);
       }

@@ -262,7 +262,7 @@ final class MovePrecheck {
     new QuotaRecords(catalog::query)
         .quota(scope)
         .creatorScope()
-        .ifPresent(maker -> quotaChanges.merge(maker, change, StorageUse::plus));
+        .ifPresent(creator -> quotaChanges.merge(creator, change, StorageUse::plus));
   }
 
   /// Fails with `QUOTA_EXCEEDED` if the move would run out of quota halfway.

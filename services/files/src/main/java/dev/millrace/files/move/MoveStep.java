@@ -154,7 +154,7 @@ final class MoveStep {
         // The batch is down to the responsible key. Leave it behind, unless it may be retried.
         if (batch.keys.size() <= 1 && !(changed && attempt < MAX_ATTEMPTS)) {
           long files = batch.keys.stream().filter(this::countsTowardsProgress).count();
-          records.change(MoveState.KIND.replace(row, batch.next.plus(0, files, Optional.of(why))));
+          records.change(MoveState.KIND.replace(row, batch.end.plus(0, files, Optional.of(why))));
           return;
         }
         limit = Math.max(1, batch.keys.size() / 2);
@@ -175,25 +175,25 @@ final class MoveStep {
     private final List<SourceKey> keys = new ArrayList<>();
 
     /// The move's position after this batch. `next.next()` is the index of the rename in progress.
-    private MoveState next = row.value();
+    private MoveState end = row.value();
 
     /// Collects up to `limit` keys from the stored position on, continuing into later renames.
     Batch(Move move, int limit) {
       this.move = move;
       int versionCount = 0;
-      while (next.next() < order.renames().size()
-          && hasSameBuckets(order.renames().get(next.next()))) {
-        Renamed rename = order.renames().get(next.next());
-        for (var rest = SourceKey.of(versions, rename, next.after()).iterator(); rest.hasNext(); ) {
+      while (end.next() < order.renames().size()
+          && hasSameBuckets(order.renames().get(end.next()))) {
+        Renamed rename = order.renames().get(end.next());
+        for (var rest = SourceKey.of(versions, rename, end.after()).iterator(); rest.hasNext(); ) {
           SourceKey key = rest.next();
           versionCount += key.history().size();
           if (!keys.isEmpty() && (keys.size() == limit || versionCount > MAX_BATCH_VERSIONS)) {
             return;
           }
           keys.add(key);
-          next = next.withPosition(next.next(), Optional.of(key.newest().key().value()));
+          end = end.withPosition(end.next(), Optional.of(key.newest().key().value()));
         }
-        next = next.withPosition(next.next() + 1, Optional.empty());
+        end = end.withPosition(end.next() + 1, Optional.empty());
       }
     }
 
@@ -220,7 +220,7 @@ final class MoveStep {
               : Collections.nCopies(keys.size(), Optional.empty());
       Map<SourceKey, Optional<Listed>> moving = new LinkedHashMap<>();
       Set<SourceKey> changed = SourceKey.changedSincePreview(versions, move, keys);
-      MoveState after = next.plus(0, 0, skippedFilesMessage(changed));
+      MoveState after = end.plus(0, 0, skippedFilesMessage(changed));
       for (int i = 0; i < keys.size(); i++) {
         SourceKey key = keys.get(i);
         int files = countsTowardsProgress(key) ? 1 : 0;

@@ -107,8 +107,9 @@ public final class Expiry {
     if (records.get(PERIOD, "").filter(row -> row.value().equals(period)).isPresent()) {
       return;
     }
-    long results = catalog.query(new CatalogQuery.GetBucket(BucketName.RESULTS)).id();
-    records.change(RULES.put(BucketName.RESULTS.value(), RetentionRecords.jobResultsRule(results)));
+    long resultsBucketId = catalog.query(new CatalogQuery.GetBucket(BucketName.RESULTS)).id();
+    records.change(
+        RULES.put(BucketName.RESULTS.value(), RetentionRecords.jobResultsRule(resultsBucketId)));
     for (Row<StoredKeepRule> rule : records.all(RULES, "")) {
       if (rule.value().byRequests()) {
         records.change(RetentionRecords.beginSurvey(new BucketName(rule.key())));

@@ -101,7 +101,7 @@ final class ExternalSignIn {
     StoredSettings.Loaded loaded = settings.load();
     String name = Profiles.normalizeForComparison(typedName);
     Optional<ExternalPerson> person =
-        callProvider(() -> {
+        callExternal(() -> {
           try (var ldap = new LdapDirectory(loaded.ldap(), parts.clock())) {
             Supplier<Optional<LdapDirectory.Found>> findByLinkedAccount =
                 () ->
@@ -182,12 +182,12 @@ final class ExternalSignIn {
           ErrorCode.UNAUTHENTICATED,
           "sign-in: OpenID Connect is not set up here: use a name and a password");
     }
-    return callProvider(() -> call.apply(loaded.provider()));
+    return callExternal(() -> call.apply(loaded.provider()));
   }
 
   /// Calls the directory or provider, subject to the concurrency limit. Configuration errors reveal
   /// servers and settings, so they are logged instead of being shown to the caller.
-  private <R> R callProvider(Supplier<R> call) {
+  private <R> R callExternal(Supplier<R> call) {
     if (!calls.tryAcquire()) {
       throw new MillraceException(
           ErrorCode.TOO_MANY_REQUESTS, "sign-in: too many at once: try again in a moment");

@@ -146,7 +146,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
     changes.add(KIND.put(name, translated(request.document(), imported)));
     for (Row<Stored> row : records.all(AttachedPolicies.KIND, "")) {
       if (!row.value().policies().getOrDefault(name, BY_NAME).equals(BY_NAME)) {
-        changes.add(AttachedPolicies.KIND.replace(row, with(row.value(), name)));
+        changes.add(AttachedPolicies.KIND.replace(row, withReference(row.value(), name)));
       }
     }
     changes.add(audit.entryAsChange(caller, "set-policy", name));
@@ -249,11 +249,11 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
       String key =
           request.group()
               ? AttachedPolicies.keyOfGroup(accountLookup.group(request.name()).key())
-              : user(request.name());
+              : nonAdministratorId(request.name());
       changes.add(
           records
               .get(AttachedPolicies.KIND, key)
-              .map(row -> AttachedPolicies.KIND.replace(row, with(row.value(), name)))
+              .map(row -> AttachedPolicies.KIND.replace(row, withReference(row.value(), name)))
               .orElseGet(
                   () -> AttachedPolicies.KIND.create(key, new Stored("", Map.of(name, BY_NAME)))));
       changes.add(
@@ -278,7 +278,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
   }
 
   /// Returns the id of the account with this name, which must not be an administrator.
-  private String user(String name) {
+  private String nonAdministratorId(String name) {
     Row<Account> account = accountLookup.account(name);
     if (account.value().role() == Role.ADMINISTRATOR) {
       throw MillraceException.invalid(
@@ -291,7 +291,7 @@ record NamedPolicies(Records records, AccountLookup accountLookup, Audit audit, 
 
   /// Returns a holder's policies with a reference to `name` added, replacing any copy of that
   /// policy.
-  private static Stored with(Stored holder, String name) {
+  private static Stored withReference(Stored holder, String name) {
     Map<String, String> policies = new TreeMap<>(holder.policies());
     policies.put(name, BY_NAME);
     return new Stored(holder.sourceName(), policies);

@@ -112,21 +112,21 @@ final class MoveRules {
     List<ObjectVersion> history = history(source, key.from());
     ObjectVersion newest = requireExpected(key, history.stream().findFirst());
     history.forEach(version -> ObjectChecks.requireMovable(version, lockCheckMillis));
-    boolean isLiveFile = newest instanceof StoredVersion;
-    if (!keepsVersions(target) && (history.size() > 1 || !isLiveFile)) {
+    boolean sourceIsLive = newest instanceof StoredVersion;
+    if (!keepsVersions(target) && (history.size() > 1 || !sourceIsLive)) {
       throw ObjectChecks.historyRefused(from(key), target.name());
     }
     Optional<ObjectVersion> atDestination = state.find(target, key.to(), Optional.empty());
-    Optional<VersionId> file =
+    Optional<VersionId> liveAtDestination =
         atDestination.filter(StoredVersion.class::isInstance).map(ObjectVersion::id);
     // Only a live file replaces the file at the destination. The command says which version it
     // expects to replace, if any, and is rejected if the destination has changed.
-    Optional<VersionId> replaced = isLiveFile ? file : Optional.empty();
+    Optional<VersionId> replaced = sourceIsLive ? liveAtDestination : Optional.empty();
     if (!replaced.equals(key.replaced().map(KeyMove.Replaced::current))) {
       throw NotFoundErrors.changed(target.name(), key.to());
     }
     List<ObjectVersion> versionsToKeepOnTop =
-        !isLiveFile && file.isPresent() ? history(target, key.to()) : List.of();
+        !sourceIsLive && liveAtDestination.isPresent() ? history(target, key.to()) : List.of();
     // A key has at most one null version (one written without versioning). A moved version can
     // therefore remain the null version only if the destination has none and won't get one. The
     // destination gets one if this move replaces a file in a bucket that stores new delete markers
@@ -142,7 +142,7 @@ final class MoveRules {
       for (ObjectVersion version : versionsToKeepOnTop.reversed()) {
         state.move(target, version, withSequence(version, state.nextSequence()));
       }
-      if (isLiveFile) {
+      if (sourceIsLive) {
         state.announceMove(newest, moved.getLast());
       }
     };

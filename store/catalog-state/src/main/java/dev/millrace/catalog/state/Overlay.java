@@ -97,7 +97,7 @@ public final class Overlay implements CatalogView {
     private final NavigableMap<byte[], Optional<byte[]>> changes;
 
     /// The changes that come after `change`.
-    private Iterator<Map.Entry<byte[], Optional<byte[]>>> changed;
+    private Iterator<Map.Entry<byte[], Optional<byte[]>>> laterChanges;
 
     /// The first change at or after the cursor's position, or null if there is none. The cursor is
     /// at this change or at the base's row, whichever has the smaller key.
@@ -106,19 +106,19 @@ public final class Overlay implements CatalogView {
     MergedCursor(RowCursor base, NavigableMap<byte[], Optional<byte[]>> changes) {
       this.base = base;
       this.changes = changes;
-      this.changed = changes.entrySet().iterator();
+      this.laterChanges = changes.entrySet().iterator();
     }
 
     @Override
     public void seek(byte[] key) {
       base.seek(key);
-      changed = changes.tailMap(key, true).entrySet().iterator();
+      laterChanges = changes.tailMap(key, true).entrySet().iterator();
       change = nextChange();
       skipRemoved();
     }
 
     private Map.@Nullable Entry<byte[], Optional<byte[]>> nextChange() {
-      return changed.hasNext() ? changed.next() : null;
+      return laterChanges.hasNext() ? laterChanges.next() : null;
     }
 
     /// Compares a change's key with that of the base. The result is negative when the change is

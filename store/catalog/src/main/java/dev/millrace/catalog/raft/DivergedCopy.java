@@ -91,13 +91,13 @@ final class DivergedCopy {
           lost.isEmpty()
               ? "no file was among them"
               : stored + " of " + lost.size() + " lost files are in the bucket " + bucket;
-      String copy = "copy them back with 'millrace cp -r " + bucket + "/BUCKET/ BUCKET/'; ";
+      String copyAdvice = "copy them back with 'millrace cp -r " + bucket + "/BUCKET/ BUCKET/'; ";
       remedy =
           (failures.isEmpty()
                   ? ""
                   : "start all storage nodes, and this master tries again (%s); the file 'lost' in the folder names all; "
                       .formatted(failures.getFirst()))
-              + (stored > 0 ? copy : "")
+              + (stored > 0 ? copyAdvice : "")
               + cleanupAdvice;
       LOG.warn("event=lost-files-recovered bucket={} files={} of={}", bucket, stored, lost.size());
       return failures.isEmpty();

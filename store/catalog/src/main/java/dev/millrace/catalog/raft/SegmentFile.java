@@ -207,12 +207,12 @@ final class SegmentFile {
   /// @param lastWritten the offset just after the file's last nonzero byte
   private boolean lengthDamaged(int offset, int lastWritten) {
     for (int end = lastWritten; end <= Math.min(bytes.length, lastWritten + CRC_BYTES); end++) {
-      for (int varint = 1; varint <= VARINT_MAX_BYTES; varint++) {
-        int length = end - CRC_BYTES - offset - varint;
-        if (length > 0 && varintSize(length) == varint) {
+      for (int prefixBytes = 1; prefixBytes <= VARINT_MAX_BYTES; prefixBytes++) {
+        int length = end - CRC_BYTES - offset - prefixBytes;
+        if (length > 0 && varintSize(length) == prefixBytes) {
           CRC32C crc = new CRC32C();
-          crc.update(varint(length, varint));
-          crc.update(bytes, offset + varint, length);
+          crc.update(varint(length, prefixBytes));
+          crc.update(bytes, offset + prefixBytes, length);
           if ((int) crc.getValue() == storedCrc(end - CRC_BYTES)) {
             return true;
           }

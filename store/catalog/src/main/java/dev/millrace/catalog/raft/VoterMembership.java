@@ -152,7 +152,7 @@ final class VoterMembership implements AutoCloseable {
               .ifPresent(
                   voter -> highestPeerLineage = Math.max(highestPeerLineage, voter.lineage())));
       FolderIdentity identity = folder.check(lineage());
-      DivergenceDetector detector = divergenceTracker(identity);
+      DivergenceDetector detector = getOrCreateDetector(identity);
       detector.compare(others);
       if (setAsideIfOutvoted(detector)) {
         identity = folder.check(lineage());
@@ -174,7 +174,7 @@ final class VoterMembership implements AutoCloseable {
               replication,
               identity.voter(),
               folder.votes(identity),
-              divergenceTracker(identity),
+              getOrCreateDetector(identity),
               onRoleChange);
       LOG.info("event=master-up master={} lineage={}", identity.voter().master(), identity.life());
       onRoleChange.run();
@@ -187,7 +187,7 @@ final class VoterMembership implements AutoCloseable {
   }
 
   /// Returns the divergence tracker, which is kept when the replica is reopened.
-  private DivergenceDetector divergenceTracker(FolderIdentity identity) {
+  private DivergenceDetector getOrCreateDetector(FolderIdentity identity) {
     DivergenceDetector detector = divergence;
     if (detector == null) {
       detector = new DivergenceDetector(identity.voter(), folder.history(), masterPeers);
@@ -328,7 +328,7 @@ final class VoterMembership implements AutoCloseable {
     if (divergence == null && CatalogFolder.lineage(config.folder()).isPresent()) {
       FolderIdentity identity = MasterFolder.identity(config.folder());
       if (identity.inCluster() && identity.group().equals(granted.group())) {
-        divergenceTracker(identity);
+        getOrCreateDetector(identity);
       }
     }
     DivergenceDetector detector = divergence;

@@ -230,11 +230,11 @@ public final class NetworkLinkProbe {
     // period (`starved`). The latter counts only with two peers and at least one call's worth of
     // traffic: a single silent peer may be hung, and a link that carries nothing is down rather
     // than slow.
-    boolean congested = all.size() == PEERS_MEASURED && result.carriedBytes() >= PIECE_BYTES;
+    boolean starvationCounts = all.size() == PEERS_MEASURED && result.carriedBytes() >= PIECE_BYTES;
     boolean networkIsBottleneck =
         !all.isEmpty()
             && all.stream()
-                .allMatch(it -> it.isLimitedByBandwidth() || (congested && it.starved()));
+                .allMatch(it -> it.isLimitedByBandwidth() || (starvationCounts && it.starved()));
     boolean overloaded = !clock.stretch(MEASUREMENT_TIME).equals(MEASUREMENT_TIME);
     if (networkIsBottleneck && (rate < LocalProblems.CRAWL_BYTES_PER_SECOND || !overloaded)) {
       return rate;
@@ -247,25 +247,25 @@ public final class NetworkLinkProbe {
   /// Runs the cross-check, and returns whether the peers' links are to blame for the low `rate`
   /// that this node measured.
   private boolean limitedByPeers(List<NodeId> nodes, Direction direction, long rate) {
-    long best = 0;
+    long bestPeerRate = 0;
     for (NodeId node : nodes) {
       try {
-        best =
+        bestPeerRate =
             Math.max(
-                best,
+                bestPeerRate,
                 peers.call(
                     node, CROSS_CHECK, direction.opposite(), clock.stretch(CROSS_CHECK_TIMEOUT)));
       } catch (MillraceException _) {
         return false; // Our link may be too slow for the call, or the peer runs release 0.5.
       }
-      if (best > rate * CLEARLY_FASTER) {
+      if (bestPeerRate > rate * CLEARLY_FASTER) {
         return false;
       }
     }
     // No peer is clearly faster than this node, so all links may be equally slow. Blame the peers
     // only if this node is at least slightly faster than they are, or is much faster in the other
     // direction.
-    return rate > best * SLIGHTLY_FASTER
+    return rate > bestPeerRate * SLIGHTLY_FASTER
         || transfers.measure(nodes, direction.opposite()).bytesPerSecond() > rate * MUCH_FASTER;
   }
 

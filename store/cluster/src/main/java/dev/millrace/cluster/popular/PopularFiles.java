@@ -128,12 +128,12 @@ public final class PopularFiles {
   private Spread response(Request request) {
     long requests = count(request);
     List<Located> cached = new ArrayList<>();
-    List<NodeId> open = liveStorageNodes();
+    List<NodeId> liveNodes = liveStorageNodes();
     placed
         .getOrDefault(request.version(), Map.of())
         .forEach((node, parts) -> {
           Set<Part> cachedOnNode =
-              open.contains(node) ? cachedParts.getOrDefault(node, Set.of()) : Set.of();
+              liveNodes.contains(node) ? cachedParts.getOrDefault(node, Set.of()) : Set.of();
           parts.stream()
               .map(Located::part)
               .filter(cachedOnNode::contains)

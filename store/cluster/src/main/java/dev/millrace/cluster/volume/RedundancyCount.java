@@ -203,7 +203,7 @@ final class RedundancyCount {
     }
     if (!inSystemBucket) {
       MasterKeys.wrapperOf(version.stored().key())
-          .ifPresent(mark -> masterKeys.computeIfAbsent(mark, _ -> name(version)));
+          .ifPresent(wrappingKey -> masterKeys.computeIfAbsent(wrappingKey, _ -> name(version)));
     }
   }
 

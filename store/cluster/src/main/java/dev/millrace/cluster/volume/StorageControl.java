@@ -58,7 +58,7 @@ final class StorageControl {
   private final Map<NodeId, Long> latestAnsweredRequest = new HashMap<>();
 
   @GuardedBy("this")
-  private final StorageHostTable table;
+  private final StorageHostTable hostTable;
 
   /// The network partitions and node states at the last call of [#hosts], kept to detect changes.
   @GuardedBy("this")
@@ -76,7 +76,7 @@ final class StorageControl {
     this.volumeTable = volumeTable;
     this.services = services;
     this.clock = clock;
-    this.table = new StorageHostTable(repairAfter, clock::stretch);
+    this.hostTable = new StorageHostTable(repairAfter, clock::stretch);
   }
 
   /// Returns a snapshot of the storage nodes. If any node's state has changed since the last
@@ -90,7 +90,7 @@ final class StorageControl {
                 member.liveness() != Liveness.JOINING
                     || volumeTable.volumesOn(member.id()).findAny().isPresent())
             .toList();
-    StorageHosts hosts = table.step(clock.nanoTime(), storing).with(partitions.get());
+    StorageHosts hosts = hostTable.step(clock.nanoTime(), storing).with(partitions.get());
     List<Object> now =
         List.of(
             hosts.partitions(), hosts.where(_ -> true).stream().map(StorageHost::summary).toList());
@@ -156,7 +156,7 @@ final class StorageControl {
   private synchronized void recordInventory(
       NodeId node, long requestNumber, Optional<Inventory> inventory) {
     if (latestAnsweredRequest.merge(node, requestNumber, Math::max) == requestNumber) {
-      Optional<Inventory> before = table.recordInventory(clock.nanoTime(), node, inventory);
+      Optional<Inventory> before = hostTable.recordInventory(clock.nanoTime(), node, inventory);
       if (before.isPresent() && inventory.isPresent()) {
         markDifferingVolumes(before.get(), inventory.get());
         markDifferingVolumes(inventory.get(), before.get());
@@ -198,14 +198,14 @@ final class StorageControl {
   }
 
   private synchronized void recordSuccess(NodeId node) {
-    table.recordSuccess(clock.nanoTime(), node);
+    hostTable.recordSuccess(clock.nanoTime(), node);
   }
 
   private synchronized void recordTimeout(NodeId node) {
-    table.recordTimeout(clock.nanoTime(), node);
+    hostTable.recordTimeout(clock.nanoTime(), node);
   }
 
   synchronized void recordFailure(NodeId node) {
-    table.recordFailure(clock.nanoTime(), node);
+    hostTable.recordFailure(clock.nanoTime(), node);
   }
 }

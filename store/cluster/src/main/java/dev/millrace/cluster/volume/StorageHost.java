@@ -130,10 +130,10 @@ record StorageHost(Member member, Presence presence, Optional<Inventory> invento
   /// Explains why the node accepts no writes, as in `node 8c11 is lost`.
   String unwritableReason() {
     // `OPEN` is the liveness of a node that is running normally.
-    boolean open = member.liveness() == Liveness.OPEN && serving();
+    boolean runningAndServing = member.liveness() == Liveness.OPEN && serving();
     return "node "
         + id().brief()
-        + (!open
+        + (!runningAndServing
             ? " is " + member.state()
             : !ready()
                 ? " is not responding"

@@ -61,15 +61,16 @@ final class StorageHosts {
   /// AWAY. So are nodes with a very slow network link or an unresponsive disk, unless the policy's
   /// minimum number of copies can't be reached without them.
   StorageHosts seenBy(NodeId writer, StoragePolicy policy) {
-    StorageHosts reached = without(partitions.of(writer)::contains);
-    StorageHosts quick = reached.without(node -> partitions.holdsBack(node, writer));
-    return copies(policy, quick.where(StorageHost::mayTakeWrites)) >= policy.minimum(domains)
-        ? quick
-        : reached;
+    StorageHosts unreachableAway = markedAway(partitions.of(writer)::contains);
+    StorageHosts slowAwayToo =
+        unreachableAway.markedAway(node -> partitions.holdsBack(node, writer));
+    return copies(policy, slowAwayToo.where(StorageHost::mayTakeWrites)) >= policy.minimum(domains)
+        ? slowAwayToo
+        : unreachableAway;
   }
 
   /// Returns a snapshot in which the matching nodes are marked AWAY, unless they are lost or gone.
-  private StorageHosts without(Predicate<NodeId> away) {
+  private StorageHosts markedAway(Predicate<NodeId> away) {
     if (hosts.keySet().stream().noneMatch(away)) {
       return this;
     }

@@ -76,14 +76,14 @@ final class StripeRepair {
     // A repair tolerates the damage that its plan knew about. A conversion tolerates none.
     require(
         unreadable <= (converts ? 0 : knownUnreadable), "more chunks are damaged than was known");
-    failed.forEach((part, chunks) -> {
+    failed.forEach((part, failedChunks) -> {
       // A filled part must have every chunk that was wanted at the start or is referenced by now,
       // except those that can be neither copied nor reconstructed.
       ChunkSet due = wanted.plus(after.referenced()).intersection(after.obtainable(part));
       // Count the chunks that `fill` failed on as missing, even if the node now lists them. A disk
       // with intermittent faults may list a chunk that it has just failed to read.
       require(
-          due.minus(after.chunksIn(part).minus(chunks)).isEmpty(),
+          due.minus(after.chunksIn(part).minus(failedChunks)).isEmpty(),
           "node " + part.node().brief() + " still lacks chunks");
     });
 
